@@ -99,11 +99,12 @@ test('at most 300 messages are held, and the others can be loaded', async () => 
     bob.send(`m${i}`);
     if (i % 200 > 0) continue;
     await clock.advance(100);
-    alice.markShown([i], { isAtEnd: true, hasSkipped: true });
+    alice.markShown([i], { hasSkipped: true });
   }
   assert.equal(texts(alice).length, 300);
   assert.equal(texts(alice).at(-1), 'm600');
   const seen = new Set(texts(alice));
+  alice.setReadingBack(true);
   while (alice.state.open.hasOlder) {
     await within(alice.loadOlder());
     texts(alice).forEach(text => seen.add(text));

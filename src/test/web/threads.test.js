@@ -57,7 +57,7 @@ for (const [servers, settings] of Object.entries({ 'skip them': {}, 'skip a few'
     while (page.state.open.hasOlder) await within(page.loadOlder());
     while (page.state.open.hasNewer) await within(page.loadNewer());
     assert.deepEqual(texts(page), ['question']);
-    page.markShown([1], { isAtEnd: true });
+    page.markShown([1]);
     assert.equal(unreadOf(page.state, ROOM).count, 0);
   });
 }
@@ -161,7 +161,7 @@ test('a conversation marked as unread keeps its read position, and opens at the 
   assert.equal(alice.state.open.firstUnread, 2);
   alice.markShown([1, 2]);
   assert.equal(unread(), 1);
-  alice.markShown([2, 3], { isAtEnd: true });
+  alice.markShown([2, 3]);
   await clock.advance(1_000);
   assert.equal(unread(), 0);
   assert.deepEqual(alice.state.preferences, {});

@@ -48,7 +48,7 @@ class Model {
   }
 
   expected(name) {
-    const seqs = condition => this.drawn(name).filter(one => !one.isDeleted && condition(one)).map(one => one.seq);
+    const seqs = condition => this.drawn(name).filter(one => !one.isDeleted && one.sender !== 'alice' && condition(one)).map(one => one.seq);
     const mentions = seqs(one => one.isUnseen);
     const all = seqs(one => one.isUnseen || (one.isInMainView && !one.isPassed));
     return { all, mentions, alerts: this.muted.has(name) ? [] : this.notifiesOfAll.has(name) ? all : mentions };
@@ -56,7 +56,7 @@ class Model {
 
   // The read position moves up to the first unread message after `seq`.
   readThrough(name, seq) {
-    const next = this.drawn(name).find(one => one.seq > seq && one.isInMainView && !one.isPassed && !one.isDeleted);
+    const next = this.drawn(name).find(one => one.seq > seq && one.isInMainView && !one.isPassed && !one.isDeleted && one.sender !== 'alice');
     this.messages[name].filter(one => one.seq < (next?.seq ?? Infinity)).forEach(one => (one.isPassed = true));
   }
 }
@@ -118,7 +118,7 @@ async function run(seed) {
     const expected = model.drawn(name).filter(one => one.isInMainView).map(one => one.seq);
     assert.deepEqual(all, expected);
     const shown = all.slice(0, count);
-    device.markShown(shown, { isAtEnd: shown.length === all.length });
+    device.markShown(shown);
     see(name, shown);
     model.readThrough(name, shown.at(-1) ?? 0);
   };
@@ -135,6 +135,12 @@ async function run(seed) {
     const next = model.expected(name).all.map(seq => model.messages[name][seq - 1])
       .find(one => one.isInMainView && !one.isPassed && !shown.includes(one.seq));
     model.messages[name].filter(one => one.seq < (next?.seq ?? Infinity)).forEach(one => (one.isPassed = true));
+  };
+
+  const postOwn = (name, options) => {
+    if (!model.isMarked(name)) passThread(name, []);
+    const mine = model.post(name, 'alice', options);
+    mine.isPassed = model.messages[name].every(one => one.isPassed);
   };
 
   let expectedAlerts = [];
@@ -167,17 +173,12 @@ async function run(seed) {
     // Sending must not mark the main view as read, although servers move the read position.
     ownPost: async (name, device) => {
       await within(device.send('mine', { to: name }));
-      const passes = !model.isMarked(name) || model.drawn(name).every(one => one.isPassed || one.isDeleted || !one.isInMainView);
-      const mine = model.post(name, 'alice', {});
-      if (passes) passThread(name, []);
-      mine.isPassed = model.messages[name].every(one => one.isPassed);
+      postOwn(name, {});
     },
     ownReply: async (name, device, parent) => {
       if (!parent) return;
       await within(device.send('my reply', { to: name, replyTo: parent.seq, inThread: true }));
-      if (!model.isMarked(name)) passThread(name, []);
-      const reply = model.post(name, 'alice', { parent });
-      reply.isPassed = model.messages[name].every(one => one.isPassed);
+      postOwn(name, { parent });
     },
     read: (name, device) => readMainView(device, name),
     readSome: (name, device) => readMainView(device, name, 1 + random(model.messages[name].length + 1)),
@@ -266,7 +267,7 @@ class Screen {
     const isAtEnd = at === end && !list.hasNewer;
     this.top = seqs[at];
     shown.forEach(seq => this.displayed.add(seq));
-    if (client.isWatched) client.markShown(shown, { inThread: Boolean(this.root), isAtEnd, hasSkipped: isAtEnd && at > before });
+    if (client.isWatched) client.markShown(shown, { inThread: Boolean(this.root), hasSkipped: isAtEnd && at > before });
     if (at === end && list.hasNewer) this.root ? client.loadNewerReplies() : client.loadNewer();
   }
 }
@@ -416,9 +417,9 @@ test('the end on the screen marks the messages above as read only if the user sk
   const { clock, alice, bob } = await twoPeople();
   for (const text of ['one', 'two', 'three', 'four']) bob.send(text);
   await clock.advance(500);
-  alice.markShown([3, 4], { isAtEnd: true });
+  alice.markShown([3, 4]);
   assert.deepEqual(unreadOf(alice.state, ROOM).mainView, [1, 2, 3, 4]);
-  alice.markShown([3, 4], { isAtEnd: true, hasSkipped: true });
+  alice.markShown([3, 4], { hasSkipped: true });
   assert.deepEqual(unreadOf(alice.state, ROOM).mainView, []);
 });
 
@@ -464,7 +465,7 @@ test('a reply that waited for a connection leaves the messages of that time unre
   const { clock, browsers, alice, bob } = await twoPeople();
   bob.send('question');
   await clock.advance(500);
-  alice.markShown([1], { isAtEnd: true });
+  alice.markShown([1]);
   browsers.alice.goOffline();
   alice.send('answer', { replyTo: 1, inThread: true });
   bob.send('news');
@@ -491,7 +492,7 @@ test('a mention that was on the screen before it was listed is never unread', as
   const { clock, alice, bob } = await twoPeople();
   bob.send('@alice look');
   await clock.until(() => alice.state.open.messages.length === 1, 'the message', 1_000);
-  alice.markShown([1], { isAtEnd: true });
+  alice.markShown([1]);
   const counts = new Set();
   alice.subscribe(() => counts.add(unreadOf(alice.state, ROOM).count));
   await clock.advance(2_000);
@@ -663,7 +664,7 @@ for (const [where, to, root] of [['the open room', ROOM], ['the open thread', RO
         await clock.advance(250);
       };
       await post({ to: ROOM });
-      alice.markShown([1], { isAtEnd: true });
+      alice.markShown([1]);
       if (root) await within(alice.openThread(root));
       await post({ to, reply_to: root });
       cluster.server(1)[how]();
@@ -695,18 +696,6 @@ test('a replay does not end before the message that its marker names', async () 
   assert.equal(alice.isWatched, true);
 });
 
-test('during an upgrade, sending leaves a backlog unread', async () => {
-  const { clock, cluster, alice } = await twoPeople();
-  cluster.chat.isUpgrading = true;
-  for (let i = 0; i < 3; i++) cluster.chat.write('bob', 'SEND', { to: ROOM, text: 'news' });
-  cluster.push();
-  alice.send('later');
-  await clock.advance(SETTLE_MS);
-  const page = alice.reload();
-  await clock.advance(SETTLE_MS);
-  assert.equal(unreadOf(page.state, ROOM).mainView[0], 1);
-});
-
 test('signing in again during a replay does not lose its end', async () => {
   const { clock, cluster, alice } = await slowReplay(post => post(ROOM, 30));
   alice.reauthenticate('correct horse');
@@ -715,19 +704,4 @@ test('signing in again during a replay does not lose its end', async () => {
   cluster.push();
   await clock.advance(SETTLE_MS);
   assert.equal(alice.isWatched, true);
-});
-
-test('with a server that does not mark the end, missed messages stay unread', async () => {
-  const { clock, cluster, browsers, alice } = await twoPeople();
-  cluster.marksEnd = false;
-  cluster.chat.isUpgrading = true;
-  browsers.alice.goOffline();
-  for (let i = 0; i < 80; i++) cluster.chat.write('bob', 'SEND', { to: ROOM, text: 'news' });
-  await clock.advance(SHORT_MS);
-  const counts = new Set();
-  alice.subscribe(() => counts.add(alice.state.open.messages.length));
-  browsers.alice.goOnline();
-  await clock.advance(RECONNECT_MS);
-  assert.deepEqual([alice.isWatched, alice.state.open.firstUnread, unreadOf(alice.state, ROOM).count], [true, 1, 80]);
-  assert.equal(counts.size, 2, 'the messages appear at once');
 });

@@ -272,7 +272,7 @@ export class Chat {
       last_seq: found.messages.length,
       read_seq: read,
       unread: unread.length,
-      unread_seqs: timeline ? drawn.filter(each => each.seq >= from && !each.deleted).map(each => each.seq).slice(-100) : undefined,
+      unread_seqs: timeline ? drawn.filter(each => (each.sender === account ? each.seq === from : each.seq >= from) && !each.deleted).map(each => each.seq).slice(-100) : undefined,
       mentions: unread.filter(isMention).length,
       last: last ? { seq: last.seq, sender: last.sender, text: last.text, time: last.time, deleted: last.deleted } : null,
     };

@@ -19,9 +19,6 @@ export class Cluster {
   // If true, servers respond to requests but send no events, as in a slow replay.
   holdsEvents = false;
 
-  // If false, servers ignore `mark_end`, as release 1.4 does.
-  marksEnd = true;
-
   chat = new Chat();
   hasPrimary = true;
 
@@ -209,7 +206,7 @@ class Link {
     this.#token = credentials.token ?? chat.newToken(account);
     const isReset = credentials.cursor != null && (this.cluster.resetsCursors || Number(credentials.cursor) > chat.index);
     this.#place = credentials.cursor != null && !isReset ? Number(credentials.cursor) : chat.index;
-    this.#isEndDue = this.cluster.marksEnd && credentials.mark_end === true;
+    this.#isEndDue = credentials.mark_end === true;
     respond({ payload: { username: account, token: this.#token, cursor: String(this.#place), reset: isReset, mark_end: this.#isEndDue } });
     this.push();
   }

@@ -224,6 +224,7 @@ final class ReadsModelTest {
       assertEquals(
           drawn.stream()
               .filter(m -> (m.seq() > row.readSeq() || m.seq() >= mark) && !m.deleted())
+              .filter(m -> m.sender() != account || m.seq() == mark)
               .map(Message::seq)
               .toList(),
           row.unreadSeqs().orElseThrow(),

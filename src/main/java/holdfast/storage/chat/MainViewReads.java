@@ -128,7 +128,10 @@ public final class MainViewReads {
           ignored++;
         } else {
           last = OptionalLong.of(last.orElse(row.seq));
-          if (row.seq >= firstUnread && !row.deleted && unread.size() < UNREAD_LISTED_MAX) {
+          // The account's own message is unread only if it has the unread mark.
+          boolean isUnread =
+              row.sender == account ? row.seq == firstUnread : row.seq >= firstUnread;
+          if (isUnread && !row.deleted && unread.size() < UNREAD_LISTED_MAX) {
             unread.add(row.seq);
           }
         }

@@ -8,20 +8,20 @@ import { Files } from './files.js';
 import { Mentions } from './mentions.js';
 import { fromServer, isInMainView } from './messages.js';
 import { Profiles } from './profiles.js';
+import { canMarkRead, positionAfter, readPositions } from './read-position.js';
 import { Requests } from './requests.js';
 import { Room } from './room.js';
 import { Servers } from './servers.js';
 import { Session } from './session.js';
 import { INITIAL } from './model.js';
-import { announced, conversationOf, loadedOf, outdated, readUpTo, withPreference } from './state.js';
+import { announced, loadedOf, outdated, withPreference } from './state.js';
 import { Storage } from './storage.js';
 import { Store } from './store.js';
 import { Sync } from './sync.js';
 import { Thread } from './thread.js';
 import { MainView } from './main-view.js';
 import { Timers } from './timers.js';
-import { firstUnreadSeq, markedUnread, positionAfter, unreadMentions, unreadOf } from './unread.js';
-import { isMessage, unsentIn } from './unsent.js';
+import { firstUnreadSeq, unreadMentions } from './unread.js';
 import { UNSENT_PREFIX, UnsentRecords } from './unsent-records.js';
 import { Writes } from './writes.js';
 
@@ -36,7 +36,6 @@ const SIGN_OUT_TIMEOUT_MS = 2_000;
 // Time allowed for another tab that has just changed the password to store the new token.
 const NEW_TOKEN_WAIT_MS = 500;
 
-const READ_MARK_DELAY_MS = 300;
 const PREFERENCES_DELAY_MS = 200;
 const STAND_INS_DELAY_MS = 500; // Retention deletes in steps, and each has an event.
 const TYPING_INTERVAL_MS = 3_000;
@@ -68,7 +67,7 @@ class Client {
   #alerts;
   #room;
   #profiles;
-  #readMarks = new Map();
+  #position;
   #typedAt = -Infinity;
   #noticeId = 0;
 
@@ -122,6 +121,15 @@ class Client {
     );
     this.#thread = new Thread(this.#store, read, write, () => this.#mentions.whenLoaded());
     this.#mentions = new Mentions(this.#store, this.#timers, read, write);
+    this.#position = readPositions(this.#store, this.#timers, {
+      markRead: (conversation, seq) => write('MARK_READ', { conversation, seq }),
+      setMark: (name, mark) => this.setPreference(`unread.${name}`, mark && String(mark)),
+      assumeMark: (name, mark) => {
+        this.#sync.showPreference(`unread.${name}`, String(mark));
+        this.#timers.once('preferences', PREFERENCES_DELAY_MS, () => this.#sync.loadPreferences());
+      },
+      isSending: name => this.#writes.unsentOf(name).some(one => !one.error),
+    });
     this.#alerts = new Alerts(env, this.#store);
     this.#room = new Room(this.#store, this.#timers, read);
     this.#profiles = new Profiles(env, this.#store, this.#sync);
@@ -322,7 +330,6 @@ class Client {
     this.#profiles.clear();
     this.#mentions.clear();
     this.#alerts.clear();
-    this.#readMarks.clear();
     this.#hasLoggedIn = false;
     this.#files.clearLinks();
     this.#store.change({ ...INITIAL, connection, servers, ...changes });
@@ -377,8 +384,7 @@ class Client {
     this.#store.change({ connection: { ...this.state.connection, allowsGuests, sso, isSsoRequired, webUrl } });
     this.#showRejection(null);
     this.#showPrimary(connection.hasPrimary);
-    // Unless the server marks the end of the missed events, they cannot be told from new ones.
-    const isResumed = this.#session.cursor && !login?.reset && login?.mark_end === true;
+    const isResumed = this.#session.cursor && !login?.reset;
     // At the first login nothing can be outdated: the account's first reads are still in flight.
     const isFirst = !this.#hasLoggedIn && !login?.reset;
     if (login && !isFirst && !isResumed) this.#store.set(outdated(this.state));
@@ -446,7 +452,6 @@ class Client {
   #reload(isReset) {
     if (isReset) {
       this.#session.wrote(null);
-      this.#readMarks.clear();
       this.#store.change({ conversations: [] });
     }
     this.#load();
@@ -464,7 +469,8 @@ class Client {
     if (type === 'PROFILE') return this.#profiles.refresh([event.username]);
     // An unconfirmed change is newer than the value in the event.
     if (type === 'PREFERENCE' && this.#preferenceWrites.has(event.name)) return;
-    if (type === 'MESSAGE') this.#correctUnreadMark(event.conversation, this.#writes.onMessage(event));
+    if (type === 'MESSAGE' && event.sender === this.state.me)
+      this.#position.onOwnMessage(event.conversation, event.seq);
     this.#sync.onEvent(type, event);
     if (type === 'MESSAGE_EDITED') this.#writes.onEdited(event);
     this.#mentions.onEvent(type, event);
@@ -498,15 +504,11 @@ class Client {
     return message && !isInMainView(name, message) ? message.root : null;
   }
 
-  // Marks a conversation as unread from `seq` on. The mark is a private preference. The read position does not
-  // move, so other users still see these messages as read.
+  // Marks a conversation as unread from `seq` on, or removes the mark if `seq` is null. The mark is a private
+  // preference, so other users still see these messages as read.
   markUnread(name, seq) {
-    if (name === this.state.open?.name) this.#mainView.showUnreadFrom(seq);
-    return this.setPreference(`unread.${name}`, String(seq));
-  }
-
-  clearUnreadMark(name) {
-    if (markedUnread(this.state.preferences, name)) this.setPreference(`unread.${name}`, null).catch(() => {});
+    if (name === this.state.open?.name) this.#mainView.keepMark(seq);
+    return this.#position.setMark(name, seq);
   }
 
   openThread(root, seq = null) {
@@ -541,36 +543,20 @@ class Client {
     return this.#mentions.loadMore();
   }
 
-  // Records that the user has seen these messages (ascending seqs) of the open conversation or its thread. For the
-  // options, see `positionAfter`.
-  /** @param {Parameters<typeof positionAfter>[2]} options */
-  markShown(seqs, options = {}) {
+  // Records that the user has seen these messages (ascending seqs) of the open conversation or its thread. With
+  // `hasSkipped`, the user has gone past the ones above.
+  markShown(seqs, { inThread = false, hasSkipped = false } = {}) {
     const { open } = this.state;
     if (!open) return;
-    const position = positionAfter(this.state, seqs, options);
     this.#mentions.onShown(open.name, seqs);
-    if (options.inThread) this.#thread.onShown(seqs);
-    if (position === null) return;
-    this.markRead(position);
-    if (!open.keepsMark) this.#advanceUnreadMark(open.name, position);
-  }
-
-  // Moves a conversation's unread mark past `position`, and removes it once the servers' read position says the same.
-  #advanceUnreadMark(name, position) {
-    const mark = markedUnread(this.state.preferences, name);
-    if (mark === null) return;
-    // An unsent reply will move the servers' position, so the mark is still needed.
-    if (position >= conversationOf(this.state, name)?.readSeq && !unsentIn(this.state, name).some(isMessage))
-      this.clearUnreadMark(name);
-    else if (position >= mark) this.#holdUnread(name, position + 1);
+    if (inThread) this.#thread.onShown(seqs);
+    if (canMarkRead(this.state)) this.markRead(positionAfter(this.state, seqs, hasSkipped && !inThread));
   }
 
   // Marks everything in the mentions list as read.
   markAllSeen() {
-    for (const { conversation, message } of unreadMentions(this.state).filter(item => item.isUntracked)) {
+    for (const { conversation, message } of unreadMentions(this.state).filter(item => item.isUntracked))
       this.markRead(message.seq, conversation);
-      this.#advanceUnreadMark(conversation, message.seq);
-    }
     return this.#mentions.markAllSeen();
   }
 
@@ -587,7 +573,11 @@ class Client {
   }
 
   showNewest() {
-    return this.#mainView.showNewest();
+    return this.#mainView.showNewest(true);
+  }
+
+  setReadingBack(isReadingBack) {
+    this.#mainView.setReadingBack(isReadingBack);
   }
 
   loadQuoted(seq) {
@@ -621,15 +611,8 @@ class Client {
     return this.#room.loadPins();
   }
 
-  // Advances the read position. Scrolling calls this in quick succession, so only the latest position is sent.
-  async markRead(seq, name = this.state.open?.name) {
-    const readSeq = Math.max(this.#readMarks.get(name) ?? 0, conversationOf(this.state, name)?.readSeq ?? 0);
-    if (!name || seq <= readSeq) return;
-    this.#readMarks.set(name, seq);
-    this.#store.set(readUpTo(this.state, name, seq));
-    this.#timers.once(`read ${name}`, READ_MARK_DELAY_MS, () =>
-      this.#writes.write('MARK_READ', { conversation: name, seq: this.#readMarks.get(name) }),
-    );
+  markRead(seq, name = this.state.open?.name) {
+    this.#position.advance(name, seq);
   }
 
   // ---- writing
@@ -641,35 +624,12 @@ class Client {
     { replyTo = null, isBroadcast = false, draft = {}, inThread = false, to = this.state.open.name } = {},
   ) {
     // A user who writes while catching up stays in place.
-    const isCatchingUp = firstUnreadSeq(this.state, to) !== null;
-    const keepsPlace = isCatchingUp || !isInMainView(to, { replyTo, isBroadcast });
-    if (!isCatchingUp && replyTo === null) this.clearUnreadMark(to);
+    const keepsPlace = firstUnreadSeq(this.state, to) !== null || !isInMainView(to, { replyTo, isBroadcast });
     this.#writes.send(to, text, { replyTo, isBroadcast, ...draft });
     this.#typedAt = -Infinity;
     if (to !== this.state.open?.name) return;
     if (inThread) await this.#thread.showNewest();
-    else if (!keepsPlace) await this.#mainView.showNewest();
-  }
-
-  // Keeps exactly the unseen messages unread when this tab's message arrives, which was sent with `seen`. The user may
-  // have read on while it was in flight. The mark's event may be lost, and servers set no mark during an upgrade.
-  #correctUnreadMark(name, seen) {
-    if (seen === undefined) return;
-    const mark = markedUnread(this.state.preferences, name);
-    const first = firstUnreadSeq(this.state, name);
-    if (mark === null && first !== null) return this.#holdUnread(name, first);
-    const read = this.#readMarks.get(name) ?? 0;
-    if (mark === null || mark <= seen || mark > read) return;
-    const next = unreadOf(this.state, name).mainView.find(seq => seq > read);
-    if (next) this.#holdUnread(name, next);
-    else this.clearUnreadMark(name);
-  }
-
-  // Sets an unread mark that the user has not asked for, and tells the user if the servers reject it.
-  #holdUnread(name, from) {
-    this.setPreference(`unread.${name}`, String(from)).catch(error =>
-      this.#warn(`The messages in ${name} could not be kept unread.`, error),
-    );
+    else if (!keepsPlace) await this.#mainView.showNewest(false);
   }
 
   #onWriteFailed({ type, to }, error) {

@@ -3,7 +3,7 @@
 import { CONTEXT, trim, fromServer, merge, sentMessages, withUnsent } from './messages.js';
 import { opened, UNREAD_LISTED_MAX } from './model.js';
 import { conversationOf, inAllMessages, inMessages, isListed, loadedOf, onEvent } from './state.js';
-import { firstUnreadSeq, isIgnored, positionOf, unreadOf } from './unread.js';
+import { firstUnreadSeq, isIgnored, seenUpTo, unreadOf } from './unread.js';
 import { unsentIn } from './unsent.js';
 
 const PAGE = 50;
@@ -71,10 +71,7 @@ export class MainView {
     const open = this.#open;
     if (!open) return;
     const { name } = open;
-    const position = () => {
-      const conversation = conversationOf(this.#store.state, name);
-      return conversation && positionOf(conversation, this.#store.state.preferences);
-    };
+    const position = () => unreadOf(this.#store.state, name).position;
     const before = position();
     const visit = ++this.#visits; // Responses to earlier requests must not apply.
     const reopen = seq => {
@@ -104,12 +101,10 @@ export class MainView {
       const wasRead = (firstUnreadSeq(this.#store.state, open.name) ?? Infinity) > last;
       const keepsLast = wasRead && !now.isReadingBack;
       const { messages, isTrimmed } = trim(merge(others, loaded), keepsLast);
-      const hasNewer = more || (isTrimmed && !keepsLast);
       return {
         messages,
         hasOlder: now.hasOlder || (isTrimmed && keepsLast),
-        hasNewer,
-        isReadingBack: now.isReadingBack || hasNewer,
+        hasNewer: more || (isTrimmed && !keepsLast),
         isStale: false,
         firstUnread: wasRead && end > last ? null : now.firstUnread,
       };
@@ -123,7 +118,7 @@ export class MainView {
     if (!first || !open.hasOlder || open.isLoading) return;
     await this.#page(open, { before: first.seq, limit: PAGE }, (now, loaded, more) => {
       const { messages, isTrimmed } = trim(merge(now.messages, loaded), false);
-      return { messages, hasOlder: more, hasNewer: now.hasNewer || isTrimmed, isReadingBack: true };
+      return { messages, hasOlder: more, hasNewer: now.hasNewer || isTrimmed };
     });
   }
 
@@ -133,7 +128,7 @@ export class MainView {
     if (!last || !open.hasNewer || open.isLoading) return;
     await this.#page(open, { after: last.seq, limit: PAGE }, (now, loaded, more) => {
       const { messages, isTrimmed } = trim(merge(now.messages, loaded), true);
-      return { messages, hasNewer: more, hasOlder: now.hasOlder || isTrimmed, isReadingBack: more };
+      return { messages, hasNewer: more, hasOlder: now.hasOlder || isTrimmed };
     });
   }
 
@@ -163,17 +158,23 @@ export class MainView {
     }
   }
 
-  // Jumps to the newest messages.
-  async showNewest() {
+  // Jumps to the newest messages. Only with `hasSkipped` does the list pass unread ones.
+  async showNewest(hasSkipped) {
     const open = this.#open;
     if (!open) return;
-    this.#change(open.visit, { isReadingBack: false, isGoingToEnd: open.hasNewer });
+    const seen = seenUpTo(this.#store.state, open.name);
     if (open.hasNewer) await this.#page(open, { limit: PAGE }, toEnd);
+    const seq = hasSkipped ? (sentMessages(this.#open?.messages ?? []).at(-1)?.seq ?? 0) : seen;
+    this.#change(open.visit, { jump: { seq, hasSkipped } });
   }
 
-  // Moves the "New since …" divider to the message that the user has marked as unread.
-  showUnreadFrom(seq) {
-    this.#change(this.#open.visit, { firstUnread: seq, unreadSince: null, keepsMark: true });
+  setReadingBack(isReadingBack) {
+    if (this.#open?.isReadingBack === !isReadingBack) this.#change(this.#open.visit, { isReadingBack });
+  }
+
+  // Keeps the user's unread mark for this visit, and moves the "New since …" divider to it. Null ends that.
+  keepMark(seq) {
+    this.#change(this.#open.visit, { keepsMark: seq !== null, ...(seq && { firstUnread: seq, unreadSince: null }) });
   }
 
   hide(name, seq) {
@@ -247,7 +248,7 @@ export class MainView {
   async #loadAround(open, seq) {
     let isReplaced = false;
     const withPage = (now, loaded) => {
-      const base = isReplaced ? now : { messages: unsentMessages(now), hasNewer: true, isReadingBack: true };
+      const base = isReplaced ? now : { messages: unsentMessages(now), hasNewer: true };
       isReplaced = true;
       return { ...base, messages: merge(base.messages, loaded) };
     };
@@ -259,7 +260,6 @@ export class MainView {
       this.#history(open, { after: seq - 1, limit: PAGE }, (now, loaded, more) => ({
         ...withPage(now, loaded),
         hasNewer: more,
-        isReadingBack: more,
       })),
     ]);
   }
@@ -293,7 +293,7 @@ export class MainView {
     const from = isForward ? { after: next } : { before: next };
     await this.#history({ name, visit }, { ...from, limit: range.limit }, (now, loaded, hasMore) => ({
       messages: merge(now.messages, loaded),
-      ...(isForward ? { hasNewer: hasMore, isReadingBack: hasMore } : { hasOlder: hasMore }),
+      ...(isForward ? { hasNewer: hasMore } : { hasOlder: hasMore }),
     }));
   }
 
@@ -347,7 +347,7 @@ function withStandIns(state, name, page) {
 /** @param {Open} open @returns {Open} */
 function toKept({ name, visit, messages, hasOlder, hasNewer, room, pins, quoted, expired }) {
   const loaded = { messages, expired, hasOlder, hasNewer, room, pins, quoted };
-  return { ...opened(name, visit), ...loaded, status: 'ready', isLoading: false, isReadingBack: hasNewer };
+  return { ...opened(name, visit), ...loaded, status: 'ready', isLoading: false };
 }
 
 const unsentMessages = open => open.messages.filter(message => message.seq === null);
@@ -356,6 +356,4 @@ const toEnd = (now, loaded, more) => ({
   messages: merge(unsentMessages(now), loaded),
   hasOlder: more,
   hasNewer: false,
-  isReadingBack: false,
-  isGoingToEnd: false,
 });

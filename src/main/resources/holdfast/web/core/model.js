@@ -84,6 +84,8 @@ export const INITIAL = {
 };
 Object.freeze(INITIAL);
 
+/** @typedef {{ seq: number, hasSkipped: boolean }} Jump The user's last move to the end, past the messages up to `seq`. */
+
 /** @typedef {ReturnType<typeof opened>} Open */
 
 // Returns the initial state of an open conversation. `visit` distinguishes repeated openings of the same conversation.
@@ -120,10 +122,10 @@ export function opened(name, visit) {
     quoted: [],
     /** @type {OpenThread} */
     thread: null,
-    // True if the user has scrolled back to older messages. Incoming messages must then not evict the older ones from
-    // `messages`.
+    // True while the list does not follow. Incoming messages must then not evict the older ones from `messages`.
     isReadingBack: false,
-    isGoingToEnd: false,
+    /** @type {Jump} */
+    jump: null,
   };
 }
 
@@ -149,6 +151,8 @@ export function openedThread(root, visit) {
     // True while the replies are being reloaded, because events were missed.
     isStale: false,
     isMuted: false,
+    /** @type {Jump} */
+    jump: null,
   };
 }
 
@@ -160,6 +164,8 @@ export function fromConversation(item) {
     name: item.conversation,
     lastSeq: item.last_seq,
     readSeq: item.read_seq,
+    /** @type {{ after: number, last: number } | null} The seqs that this tab has just read. See read-position.js. */
+    readRun: null,
     /** @type {number[]} Ascending seqs of the main view's newest messages that may be unread. See unread.js. */
     recentSeqs: item.unread_seqs,
     // The seq at which the server stopped its backward search for unread messages, or 0 if the search was complete.

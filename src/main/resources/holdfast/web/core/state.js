@@ -96,7 +96,7 @@ export function conversationsLoaded(state, items, earlier) {
   const loaded = items.map(item => {
     const known = conversationOf(state, item.conversation);
     const fresh = fromConversation(item);
-    return known && known.readSeq > fresh.readSeq ? markedRead(fresh, known.readSeq) : fresh;
+    return known ? markedRead({ ...fresh, readRun: known.readRun }, known.readSeq) : fresh;
   });
   const names = new Set(loaded.map(each => each.name));
   const others = state.conversations.filter(each => !names.has(each.name));
@@ -220,7 +220,8 @@ function onMessage(state, event, isWatched) {
     const fresh = {
       ...known,
       lastSeq: seq,
-      recentSeqs: isVisible && !deleted ? [...known.recentSeqs, seq].slice(-UNREAD_LISTED_MAX) : known.recentSeqs,
+      recentSeqs:
+        isVisible && !deleted && !isOwn ? [...known.recentSeqs, seq].slice(-UNREAD_LISTED_MAX) : known.recentSeqs,
       last: isVisible ? { seq, sender, text, time, deleted } : known.last,
     };
     const others = state.conversations.filter(each => each !== known);

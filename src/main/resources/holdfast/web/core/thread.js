@@ -113,7 +113,9 @@ export class Thread {
   // Jumps to the newest replies.
   async showNewest() {
     const thread = this.#thread;
-    if (thread?.hasNewer) await this.#page(thread.visit, {}, { messages: [], hasNewer: false });
+    if (!thread) return;
+    if (thread.hasNewer) await this.#page(thread.visit, {}, { messages: [], hasNewer: false });
+    this.#change(thread.visit, { jump: { seq: this.#thread?.messages.at(-1)?.seq ?? 0, hasSkipped: false } });
   }
 
   async mute(isMuted) {

@@ -5,12 +5,14 @@ import { UNREAD_LISTED_MAX } from './model.js';
 // the mentions list and notifications all ask `unreadOf`, and add no rules of their own.
 //
 // A message is unread if it is neither deleted nor from an ignored account, and
-// - it is in its conversation's main view, after the read position; or
+// - it is in its conversation's main view, after the read position, and not the user's own unless it has the mark; or
 // - it notified this account and has not been on the screen (MENTIONS, MARK_SEEN).
 // A reply that is only in its thread can meet only the second condition, so threads need no read position.
 
 /**
  * @typedef {object} Unread The unread messages of one conversation.
+ * @property {number} position The read position.
+ * @property {number | null} first The seq from which the main view is unread, or null if it is read.
  * @property {number[]} mainView The seqs after the read position, ascending.
  * @property {boolean} isTruncated Whether older unread messages may be missing from `mainView`.
  * @property {Mention[]} mentions The unread messages that notified this account, oldest first.
@@ -23,6 +25,8 @@ import { UNREAD_LISTED_MAX } from './model.js';
 
 /** @type {Unread} */
 const NOTHING = {
+  position: 0,
+  first: null,
   mainView: [],
   isTruncated: false,
   mentions: [],
@@ -62,11 +66,13 @@ export function needsUnreadReload({ conversations, preferences: before, isListCo
   );
 }
 
-// Returns the read position. If the conversation has an unread mark, the position is before the marked message. The
-// servers' position never moves back, so "Mark as unread" and sending set that mark, and reading advances it.
+// Returns the read position, which read-position.js advances. The servers' `readSeq` never moves back, so an unread
+// mark holds the position before the marked message, unless this tab has just read past it.
 /** @param {Conversation} conversation */
-export const positionOf = ({ name, readSeq }, preferences) =>
-  Math.min(readSeq, (markedUnread(preferences, name) ?? Infinity) - 1);
+function positionOf({ name, readSeq, readRun }, preferences) {
+  const held = Math.min(readSeq, (markedUnread(preferences, name) ?? Infinity) - 1);
+  return held >= readRun?.after ? Math.max(held, readRun.last) : held;
+}
 
 /** @param {State} state @returns {Unread} */
 export const unreadOf = (state, name) => byConversation(state).get(name) ?? NOTHING;
@@ -78,17 +84,8 @@ export const alertCount = state => [...byConversation(state).values()].reduce((s
 export const unreadMentions = state =>
   [...groupsOf(state.mentions.items).keys()].flatMap(name => unreadOf(state, name).mentions);
 
-// Returns the seq from which a conversation's main view is unread, or null if it is read.
 /** @param {State} state */
-export function firstUnreadSeq(state, name) {
-  const { mainView, isTruncated } = unreadOf(state, name);
-  return isTruncated
-    ? positionOf(
-        state.conversations.find(one => one.name === name),
-        state.preferences,
-      ) + 1
-    : (mainView[0] ?? null);
-}
+export const firstUnreadSeq = (state, name) => unreadOf(state, name).first;
 
 /**
  * Returns the seq up to which nothing in a conversation's main view is unread.
@@ -184,40 +181,6 @@ function computeOne(one, items, preferences) {
   const alerts = isMuted(preferences, name) ? [] : wantsAll(preferences, one) ? all : mentioned;
   const isTruncated = mainView.length >= UNREAD_LISTED_MAX || one.unsearchedSeq > position;
   const hasNews = (isMuted(preferences, name) ? mentioned : all).length > 0;
-  return { ...NOTHING, mainView, isTruncated, mentions, count: all.length, alerts, forYou: alerts.length, hasNews };
-}
-
-// Returns whether the open conversation and its unread messages are up to date, so that its read position can advance.
-/** @param {State} state */
-export const canMarkRead = ({ conversations, open }) =>
-  open?.status === 'ready' && !open.isStale && conversations.some(one => one.name === open.name && !one.isStale);
-
-/**
- * Computes the read position after the user has seen the messages `shown` (ascending seqs) of the open conversation.
- * Returns null if advancing the position would skip unread messages, unless the user has skipped them by scrolling or
- * jumping to the end (`hasSkipped`). That the end is on the screen (`isAtEnd`) is not enough. The position also advances
- * past messages that the main view does not display, such as thread replies.
- *
- * @param {State} state
- * @param {number[]} shown
- */
-export function positionAfter(state, shown, { inThread = false, isAtEnd = false, hasSkipped = false } = {}) {
-  if (!canMarkRead(state)) return null;
-  const { open, preferences } = state;
-  const conversation = state.conversations.find(one => one.name === open.name);
-  const unread = unreadOf(state, open.name);
-  const before = next => (next ?? conversation.lastSeq + 1) - 1;
-  if (inThread) return unread.isTruncated ? null : before(unread.mainView.find(seq => !shown.includes(seq)));
-
-  const rendered = open.messages.filter(one => one.seq && !isIgnored(preferences, one.sender)).map(one => one.seq);
-  const last = shown.at(-1) ?? 0;
-  const above = rendered.findLast(seq => seq < shown[0]) ?? (open.hasOlder ? (shown[0] ?? 1) - 1 : 0);
-  const isUnreadAbove = (firstUnreadSeq(state, open.name) ?? Infinity) <= above;
-  if (isUnreadAbove && (!hasSkipped || open.hasNewer)) return null;
-  const next = unread.mainView.find(seq => seq > last);
-  // A truncated list may lack unread messages between the screen and `next`.
-  const mayHaveGap = unread.isTruncated && next !== undefined;
-  if (isAtEnd && !open.hasNewer && !mayHaveGap) return before(next);
-  if (shown.length === 0) return null;
-  return unread.isTruncated ? last : before(next);
+  const place = { position, first: isTruncated ? position + 1 : (mainView[0] ?? null), mainView, isTruncated };
+  return { ...NOTHING, ...place, mentions, count: all.length, alerts, forYou: alerts.length, hasNews };
 }

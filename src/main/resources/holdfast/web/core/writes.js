@@ -30,9 +30,6 @@ export class Writes {
   #onFailed;
   #edits;
 
-  // The first `seen` of this tab's messages whose MESSAGE event has not arrived yet, by request id.
-  #awaited = new Map();
-
   // `onFailed(record, error)` is called if a write that nothing waits for is rejected.
   constructor({ env, store, records, attachments, requests, read, files, onFailed }) {
     this.#env = env;
@@ -48,13 +45,6 @@ export class Writes {
 
   unsentOf(name) {
     return unsentIn(this.#store.state, name).filter(isMessage).map(fromUnsent);
-  }
-
-  // Handles a MESSAGE event. If it is the first for a message that this tab has sent, returns that message's `seen`.
-  onMessage({ request_id: requestId }) {
-    const seen = this.#awaited.get(requestId);
-    this.#awaited.delete(requestId);
-    return seen;
   }
 
   // Handles a MESSAGE_EDITED event that is already in the state.
@@ -153,12 +143,8 @@ export class Writes {
       const { to, sentTo = to } = this.#records.get(key) ?? latest;
       latest = this.#records.change(key, { stage: 'transmitted', since: sent, sentTo }) ?? latest;
     };
-    const currentPayload = () => {
-      if (type !== 'SEND') return payloadOf(latest);
-      const seen = seenUpTo(this.#store.state, latest.to);
-      if (!this.#awaited.has(requestId)) this.#awaited.set(requestId, seen);
-      return { ...payloadOf(latest), seen };
-    };
+    const currentPayload = () =>
+      type === 'SEND' ? { ...payloadOf(latest), seen: seenUpTo(this.#store.state, latest.to) } : payloadOf(latest);
     try {
       const request = () => this.#requests.add({ type, currentPayload, requestId, since, time, onFirstAttempt });
       const response = await (payload.files ? this.#afterUpload(record, request) : request());
@@ -167,7 +153,6 @@ export class Writes {
       if (type === 'EDIT') this.#edits.onConfirmed(editIn(latest), this.#env.now());
       return response;
     } catch (error) {
-      this.#awaited.delete(requestId);
       if (error.code === 'FORGOTTEN' && type !== 'WITHDRAW') return this.#onForgotten(latest, error);
       this.#onRejected(latest, error);
       throw error;
@@ -198,7 +183,7 @@ export class Writes {
     const message = { ...fromUnsent(record), seq, time, root: null, status: 'sent' };
     const { open } = this.#store.state;
     const isShown = open?.name === conversation && !open.isStale && !open.messages.some(each => each.seq === seq);
-    if (isShown && isInMainView(conversation, message) && (!open.hasNewer || open.isGoingToEnd)) {
+    if (isShown && isInMainView(conversation, message) && !open.hasNewer) {
       this.#store.set(inMessages(this.#store.state, conversation, messages => merge(messages, [message])));
     }
     this.#store.set(withReply(this.#store.state, conversation, message));

@@ -1,13 +1,12 @@
-// The message list of a conversation or thread. It manages the scroll position, paging, and marking messages as read.
-//
-// Only the user skips messages. The list never scrolls past an unseen message by itself (`follow`), and messages above
-// the screen are marked as read only after the user has scrolled or jumped to the end (`hasSkipped`).
-// A change of layout never stops the list from following new messages (`onScrollEvent`).
+// The message list of a conversation or thread. It measures the rows, turns input and arrivals into the events of
+// core/following.js, and scrolls to where that says. It also loads further pages, and reports what is on the screen.
 
+/** @import { Following, View } from '../core/following.js' */
 /** @import { Open } from '../core/model.js' */
+import { keepsUp, scrollTarget, shownSeqs, transition } from '../core/following.js';
 import { isInMainView, withoutIgnored } from '../core/messages.js';
-import { conversationOf } from '../core/state.js';
-import { canMarkRead, firstUnreadSeq, positionOf, unreadOf } from '../core/unread.js';
+import { canMarkRead } from '../core/read-position.js';
+import { unreadOf } from '../core/unread.js';
 import { Component, html } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
 import { conversationAddress, go, hidesConversation, rememberPlace } from './address.js';
@@ -17,11 +16,10 @@ import { isInField } from './viewport.js';
 import { day, sameDay, since } from './time.js';
 
 const GROUP_MS = 5 * 60 * 1000; // Messages from one sender within this time are grouped.
-const AT_END = 48; // A scroll position within this many px of the end counts as the end.
 const SEEN_DELAY_MS = 150;
 const ROW_HEIGHT_MIN = 26; // In px.
 // The fields of the open conversation that this component renders.
-const SHOWN = ['pins', 'messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUnread', 'room'];
+const SHOWN = ['pins', 'messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUnread', 'room', 'jump'];
 // The fields of the state that decide what can be marked as read.
 const WATCHED = ['mentions', 'conversations'];
 
@@ -34,12 +32,8 @@ const WATCHED = ['mentions', 'conversations'];
 export class Log extends Component {
   // The first frame has only the messages that fit on the screen, because a hundred take too long to render.
   isPartial = document.visibilityState === 'visible';
-  // The list may scroll past the messages up to this seq by itself.
-  passedSeq = 0;
-  // Whether the user has gone to the end since messages were last marked as read.
-  hasSkipped = false;
-  // Whether `follow` has stopped to keep the edit box on screen. It resumes when the edit ends.
-  isHeldByEdit = false;
+  /** @type {Following} */
+  following = { mode: 'following', passedSeq: 0 };
   // The messages whose text is in the live region for screen readers.
   announced = [];
 
@@ -56,7 +50,7 @@ export class Log extends Component {
     for (const { sender, thread } of this.props.open.messages)
       [sender, ...(thread?.repliers ?? [])].forEach(name => client.wantProfile(name));
     requestAnimationFrame(() => setTimeout(this.renderRest));
-    this.observer = new ResizeObserver(() => (this.atEnd ? this.follow() : this.onScroll()));
+    this.observer = new ResizeObserver(() => this.box && this.update());
     this.observer.observe(this.box);
     this.observer.observe(this.list);
     // Check which messages are read whenever the conversations or mentions change. Such a change may let the read
@@ -89,81 +83,83 @@ export class Log extends Component {
    * arrive and it is grouped with them.
    */
   getSnapshotBeforeUpdate() {
-    if (this.atEnd) return null; // Reading offsets would force another layout.
+    if (this.following.mode !== 'reading') return null; // Reading offsets would force another layout.
     const top = this.box.scrollTop;
     const [, ...rest] = [...this.list.children].filter(row => row.dataset.key);
-    const anchor = rest.find(row => row.offsetTop > top);
-    return anchor ? { key: anchor.dataset.key, offset: anchor.offsetTop - top } : null;
+    const row = rest.find(one => one.offsetTop > top);
+    return row ? { row, offset: row.offsetTop - top } : null;
   }
 
   componentDidUpdate(previous, _, anchor) {
-    const { open, address } = this.props;
-    const before = previous.open.messages;
-    if (this.isHeldByEdit && previous.editing !== this.props.editing) this.follow();
-    if (previous.isReplaying !== this.props.isReplaying) this.scheduleCheck();
-    if (before === open.messages && previous.address === address) return;
-    const last = open.messages.at(-1);
-    // Sending does not move the main view if unread messages would be skipped, or for a reply written in the thread.
-    const keepsPlace =
-      !this.props.root &&
-      (firstUnreadSeq(client.state, open.name) !== null ||
-        (last?.replyTo && (address.panel === 'thread' || !isInMainView(open.name, last))));
-    const wrote = last?.status === 'sending' && last.key !== before.at(-1)?.key && !keepsPlace;
+    const { open, address, root } = this.props;
     const isMoved = address.place ? address.seq !== previous.address.seq : address.seq;
     if (previous.address !== address && isMoved) this.place();
-    else if (wrote) this.scrollToEnd();
-    else if (this.atEnd && !previous.open.hasNewer) this.follow();
-    else if (anchor) this.restore(anchor);
-    this.announce(previous.open.hasNewer ? open.messages : before);
-    this.remember();
+    else if (anchor?.row.isConnected) this.scrollTo(anchor.row.offsetTop - anchor.offset);
+    const hasArrivals = ['messages', 'hasNewer', 'firstUnread'].some(name => open[name] !== previous.open[name]);
+    // The user may be reading on another device.
+    const readSeq = root ? 0 : unreadOf(client.state, open.name).position;
+    this.update(
+      open.jump && open.jump !== previous.open.jump && { type: 'jumped', ...open.jump },
+      hasArrivals && { type: 'arrived', isWatched: this.isWatched, firstUnread: open.firstUnread, readSeq },
+    );
+    if (open.messages !== previous.open.messages)
+      this.announce(previous.open.hasNewer ? open.messages : previous.open.messages);
+  }
+
+  /** Applies the events, if there are any, and scrolls to the position that the mode and the layout call for. */
+  update(...events) {
+    const view = this.measure();
+    for (const event of events.filter(Boolean)) this.following = transition(this.following, event, view);
+    this.scrollTo(scrollTarget(this.following, view) ?? view.top);
+    this.record({ ...view, top: this.box.scrollTop });
+  }
+
+  /** @param {View} view */
+  record(view) {
+    this.layout = layoutOf(this.box);
+    this.box.parentElement.classList.toggle('at-end', keepsUp(this.following, view));
+    this.remember(view);
     this.scheduleCheck();
   }
 
-  restore({ key, offset }) {
-    const row = [...this.list.children].find(one => one.dataset.key === key);
-    if (row) this.scrollTo(row.offsetTop - offset);
+  /** @returns {View} */
+  measure() {
+    const { scrollTop: top, scrollHeight, clientHeight: height, parentElement: frame } = this.box;
+    const { messages, hasNewer } = this.props.open;
+    const own = new Set(messages.filter(({ sender }) => sender === client.state.me).map(({ seq }) => seq));
+    const rows = [...this.list.children]
+      .filter(row => row.dataset.seq)
+      .map(({ dataset, offsetTop, offsetHeight }) => {
+        const seq = Number(dataset.seq);
+        return { seq, top: offsetTop, bottom: offsetTop + offsetHeight, isOwn: own.has(seq) };
+      });
+    // An edit that the user has scrolled past does not count. While it has the focus, any part of it does.
+    const edited = this.list.querySelector('.edit-box')?.closest('.message');
+    const margin = edited?.contains(document.activeElement) ? edited.offsetHeight : 1;
+    const editTop = edited && edited.offsetTop + margin > top ? edited.offsetTop : Infinity;
+    const covered = frame.matches('.at-end') ? 0 : height - frame.querySelector('.to-newest').offsetTop;
+    return { rows, top, end: scrollHeight - height, height, covered, editTop, hasNewer };
+  }
+
+  get isWatched() {
+    const { open, address, isReplaying } = this.props;
+    return open.status === 'ready' && !isReplaying && client.isWatched && !hidesConversation(address.panel);
   }
 
   /** Scrolls in such a way that `onScroll` does not take it for the user's movement. */
   scrollTo(top) {
     const before = this.box.scrollTop;
-    this.box.scrollTop = top;
-    this.top += this.box.scrollTop - before;
+    if (top !== before) this.box.scrollTop = top;
+    // While the user reads, a movement whose scroll event is still to come must stay recognizable.
+    this.top = this.following.mode === 'reading' ? this.top + this.box.scrollTop - before : this.box.scrollTop;
   }
 
-  get sentRows() {
-    return [...this.list.children].filter(row => row.dataset.seq);
-  }
-
-  get isNearEnd() {
-    return this.box.scrollHeight - this.box.scrollTop - this.box.clientHeight < AT_END;
-  }
-
-  /** The message that is being edited, unless the user has scrolled past it. While it has the focus, any part counts. */
-  get editOnScreen() {
-    const row = this.list.querySelector('.edit-box')?.closest('.message');
-    const margin = row?.contains(document.activeElement) ? row.offsetHeight : 1;
-    return row && row.offsetTop + margin > this.box.scrollTop ? row : null;
-  }
-
-  /** The heights of the content and of its visible part, as a value that can be compared. */
-  get layout() {
-    return `${this.box.scrollHeight} ${this.box.clientHeight}`;
-  }
-
-  /** Lets `follow` scroll past this row, if there is one. */
-  pass(row) {
-    this.passedSeq = Math.max(this.passedSeq, Number(row?.dataset.seq ?? 0));
-  }
-
-  /** Records the message at the top of the screen, so that Back can return to it. */
-  remember() {
+  /** Records the message at the top of the screen, so that Back can return to it. @param {View} view */
+  remember({ rows, top, height }) {
     const { open, address, root } = this.props;
-    if (root || open.status !== 'ready' || this.isPartial || this.box.clientHeight === 0) return;
-    if (this.atEnd && !address.seq) return rememberPlace(address, null);
-    const { scrollTop } = this.box;
-    const row = this.sentRows.find(one => one.offsetTop + one.offsetHeight > scrollTop);
-    rememberPlace(address, row && { seq: Number(row.dataset.seq), offset: row.offsetTop - scrollTop });
+    if (root || open.status !== 'ready' || this.isPartial || height === 0) return;
+    const row = (this.following.mode !== 'following' || address.seq) && rows.find(one => one.bottom > top);
+    rememberPlace(address, row && { seq: row.seq, offset: row.top - top });
   }
 
   /**
@@ -175,83 +171,27 @@ export class Log extends Component {
     const rowOf = seq => seq && this.list.querySelector(`[data-seq="${seq}"]`);
     const left = !root && rowOf(address.place?.seq);
     const target = rowOf(address.seq);
-    this.scrollToEnd();
-    if (open.firstUnread) this.passedSeq = open.firstUnread - 1;
     if (left) this.box.scrollTop = left.offsetTop - address.place.offset;
     else if (target) {
       this.box.scrollTop = target.offsetTop - (this.box.clientHeight - target.offsetHeight) / 2;
       if (!isInField()) target.focus({ preventScroll: true });
-    } else if (open.firstUnread) {
-      const line = this.list.querySelector('.new-line');
-      if (line && line.offsetTop < this.box.scrollTop) this.box.scrollTop = line.offsetTop - AT_END;
     }
     this.top = this.box.scrollTop;
-    this.atEnd = this.hasSkipped = this.isHeldByEdit = false;
-    this.onScroll();
-  }
-
-  scrollToEnd() {
-    this.box.scrollTop = this.box.scrollHeight;
-    this.top = this.box.scrollTop;
-    this.atEnd = !this.props.open.hasNewer;
-    this.pass(this.sentRows.at(-1));
+    this.update({ type: 'opened', firstUnread: open.firstUnread }, (left || target) && { type: 'scrolled' });
   }
 
   /**
-   * Scrolls towards the end, but stops following it when the first unseen message reaches the top. That happens if the
-   * user is away, if the list is covered, or if more than a screen of messages arrives at once. A message that is
-   * being edited stays on screen, too, but the list never scrolls back to it.
-   */
-  follow() {
-    const { open, root } = this.props;
-    const conversation = !root && conversationOf(client.state, open.name);
-    // The user may be reading on another device.
-    const passed = Math.max(this.passedSeq, conversation ? positionOf(conversation, client.state.preferences) : 0);
-    const first = open.messages.find(({ seq, sender }) => seq > passed && sender !== client.state.me);
-    const unseen = first && this.sentRows.find(row => Number(row.dataset.seq) >= first.seq);
-    const edited = this.editOnScreen;
-    const end = unseen ? unseen.offsetTop - AT_END : this.box.scrollHeight;
-    this.box.scrollTop = edited ? Math.min(end, Math.max(edited.offsetTop, this.box.scrollTop)) : end;
-    this.isHeldByEdit = Boolean(edited);
-    this.top = this.box.scrollTop;
-    this.atEnd = this.isNearEnd && !open.hasNewer;
-    this.onScroll();
-  }
-
-  toNewest = async () => {
-    await (this.props.root ? client.showNewestReplies() : client.showNewest());
-    if (!this.box) return;
-    this.scrollToEnd();
-    this.hasSkipped = true;
-    this.onScroll();
-  };
-
-  /**
-   * Handles a scroll event. Browsers also scroll by themselves, when the content shrinks or its frame grows, even for a
-   * moment. Scrolling that comes with a change of layout is therefore not the user's.
-   */
-  onScrollEvent = () => (this.box && this.atEnd && this.layout !== this.lastLayout ? this.follow() : this.onScroll());
-
-  /**
-   * Updates `atEnd`. While that flag is set, the list follows new messages. Here, the flag is cleared only when the
-   * user scrolls up. The distance from the end is not enough to clear it, because an incoming message also increases
-   * that distance.
+   * Browsers also scroll by themselves, when the content shrinks or its frame grows, even for a moment. Scrolling that
+   * comes with a change of layout therefore cannot end following.
    */
   onScroll = () => {
     if (!this.box) return; // Browsers can fire a scroll event after the component has unmounted.
-    const { scrollTop } = this.box;
-    if (this.isNearEnd && !this.props.open.hasNewer) {
-      if (scrollTop > this.top) {
-        this.hasSkipped = true;
-        this.pass(this.sentRows.at(-1));
-      } else if (!this.atEnd) this.pass(this.sentRows.findLast(row => row.offsetTop - AT_END < scrollTop));
-      this.atEnd = true;
-    } else if (this.isNearEnd || scrollTop < this.top) this.atEnd = this.hasSkipped = this.isHeldByEdit = false;
-    this.top = scrollTop;
-    this.lastLayout = this.layout;
-    this.box.parentElement.classList.toggle('at-end', this.atEnd);
-    this.remember();
-    this.scheduleCheck();
+    if (this.following.mode !== 'reading' && this.layout !== layoutOf(this.box)) return this.update();
+    if (this.box.scrollTop === this.top) return;
+    const view = this.measure();
+    this.following = transition(this.following, { type: 'scrolled', isDown: view.top > this.top }, view);
+    this.top = view.top;
+    this.record(view);
   };
 
   /** After a short delay, loads nearby messages and marks the visible ones as read. */
@@ -260,9 +200,8 @@ export class Log extends Component {
       this.timer = null;
       if (this.isPartial) return this.renderRest();
       this.loadNearby();
-      const { open, address, isReplaying } = this.props;
-      if (open.status === 'ready' && !isReplaying && client.isWatched && !hidesConversation(address.panel))
-        this.markRead();
+      if (this.isWatched) this.look();
+      if (!this.props.root) client.setReadingBack(this.following.mode === 'reading');
     }, SEEN_DELAY_MS);
   };
 
@@ -275,23 +214,14 @@ export class Log extends Component {
       root ? client.loadNewerReplies() : client.loadNewer();
   }
 
-  /**
-   * Tells the client which messages the user has seen. A message counts as seen if its bottom edge is on screen, and
-   * above the button that leads to the newest messages.
-   */
-  markRead() {
-    const top = this.box.scrollTop;
-    const height = this.atEnd ? this.box.clientHeight : this.box.parentElement.querySelector('.to-newest').offsetTop;
-    const bottom = row => row.offsetTop + row.offsetHeight - top;
-    const seen = this.sentRows.filter(row => bottom(row) > 0 && bottom(row) <= height + 1);
-    const seqs = seen.map(row => Number(row.dataset.seq));
-    client.markShown(seqs, { inThread: Boolean(this.props.root), isAtEnd: this.atEnd, hasSkipped: this.hasSkipped });
-    this.hasSkipped = false;
-    // Messages that cannot be marked yet stay on screen. Above it, they would remain unread although they were seen.
-    if (seqs.at(-1) > this.passedSeq && canMarkRead(client.state)) {
-      this.pass(seen.at(-1));
-      if (this.atEnd) this.follow(); // It may have stopped just short of the end.
-    }
+  /** Tells the client which messages the user has seen, and lets the list move on from them. */
+  look() {
+    this.onScroll(); // The event of the user's last movement may still be due.
+    const view = this.measure();
+    const before = this.following;
+    client.markShown(shownSeqs(view), { inThread: Boolean(this.props.root), hasSkipped: before.hasSkipped });
+    this.following = transition(before, { type: 'looked', canMark: canMarkRead(client.state) }, view);
+    if (before.mode !== this.following.mode || before.passedSeq !== this.following.passedSeq) this.update();
   }
 
   /** Announces the sender and text of other users' new messages to screen readers, until one is edited or deleted. */
@@ -315,7 +245,7 @@ export class Log extends Component {
    * was cut off.
    */
   onClick = event => {
-    if (event.target.classList.contains('unfold')) this.atEnd = false;
+    if (event.target.classList.contains('unfold')) this.update({ type: 'unfolded' });
   };
 
   /** Moves the focus between messages with the arrow keys. */
@@ -340,20 +270,22 @@ export class Log extends Component {
     return html`
       <div class="log-frame at-end">
         <div class="log" role="log" aria-label=${root ? 'Thread' : 'Messages'} aria-live="off" aria-busy=${open.status === 'loading'} tabindex="-1" ref=${box => { this.box = box; }}
-          onScroll=${this.onScrollEvent} onClick=${this.onClick} onKeyDown=${this.onKeyDown}>
+          onScroll=${this.onScroll} onClick=${this.onClick} onKeyDown=${this.onKeyDown}>
           <div class="log-list" ref=${list => { this.list = list; }}>
             ${open.status === 'loading' ? html`<p key="loading" class="loading">Loading messages…</p>` : root ? root <= open.expired && !open.hasOlder && html`<p key="expired" class="beginning">${EXPIRED}</p>` : open.hasOlder ? html`<p key="older" class="log-older">${open.isLoading && 'Loading older messages…'}</p>` :
               html`<${Beginning} key="beginning" open=${open} />`}
             ${rows(props, this.isPartial)}
           </div>
         </div>
-        <${ToNewest} name=${root ? null : open.name} run=${this.toNewest} />
+        <${ToNewest} name=${root ? null : open.name} run=${() => (root ? client.showNewestReplies() : client.showNewest())} />
         <div class="visually-hidden" aria-live="polite" ref=${speaker => { this.speaker = speaker; }}></div>
       </div>`;
   }
 }
 
 const EXPIRED = 'Older messages were deleted automatically.';
+
+const layoutOf = box => `${box.scrollHeight} ${box.clientHeight}`;
 
 const rowsPerScreen = () => Math.ceil(innerHeight / ROW_HEIGHT_MIN);
 

@@ -323,7 +323,7 @@ function RowContent({ row, isCurrent }) {
     <li class=${states} data-alerts=${alerts || null}>
       <${ConversationIcon} name=${name} online=${online} isPrivate=${conversation.isPrivate} />
       <a class="row-name" href=${conversationAddress(name)} aria-current=${isCurrent ? 'page' : null} aria-label=${label}
-        onClick=${() => isCurrent && client.state.open?.keepsMark && client.clearUnreadMark(name)}>
+        onClick=${() => isCurrent && client.state.open?.keepsMark && client.markUnread(name, null).catch(() => {})}>
         ${isRoom(name) ? html`<${RoomName} row=${row} />` : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
       <span class="row-time" aria-hidden="true">${last && shortTime(last.time)}</span>
       <span class="row-last" aria-hidden="true" dir="auto">${failure ? html`<b class="row-failure">${failure}:</b> ${plain(unsent.text)}`

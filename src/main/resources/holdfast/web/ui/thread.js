@@ -1,6 +1,7 @@
 // The panel of a thread: its first message, the replies, and a message box of its own.
 
 /** @import { Open } from '../core/model.js' */
+import { openedThread } from '../core/model.js';
 import { belongsTo } from '../core/state.js';
 import { html, useEffect, useLayoutEffect, useMemo, useRef } from '/lib/preact.js';
 import { client, isRoom, errorMessage, title } from './client.js';
@@ -46,17 +47,8 @@ export function ThreadPanel({ open, isReplaying, address, ignored }) {
   const writing = useWriting(messages, name, root);
   const { editing, actions } = writing;
   const target = useMemo(() => ({ seq: reply }), [reply]);
-  const { hasOlder = false, hasNewer = false, isLoading = true, firstUnread = null } = thread ?? {};
-  const shown = {
-    ...open,
-    messages,
-    hasOlder,
-    isLoading,
-    hasNewer,
-    firstUnread,
-    unreadSince: null,
-    status: isReady ? 'ready' : 'loading',
-  };
+  const status = isReady ? 'ready' : 'loading';
+  const shown = { ...open, ...(thread ?? openedThread(root, 0)), messages, status, unreadSince: null };
 
   const close = () => leaveOverlayEntry(() => togglePanel(name, 'thread', 'thread'));
   const onKeyDown = event => event.key === 'Escape' && !event.defaultPrevented && close();
