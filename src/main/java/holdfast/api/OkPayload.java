@@ -10,6 +10,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.RoomOptions;
@@ -308,6 +309,7 @@ public sealed interface OkPayload {
   /// @param blocked whether the caller has blocked this account
   /// @param guest whether the account has no password, and is deleted when its user leaves
   /// @param disabled whether the account cannot sign in
+  /// @param kind see `AccountKind.mark`
   record User(
       String username,
       boolean online,
@@ -315,8 +317,9 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean blocked,
       @JsonInclude(NON_DEFAULT) boolean guest,
       Optional<String> name,
-      @JsonInclude(NON_DEFAULT) boolean disabled) {
-    /// Creates the entry of an account that is not disabled.
+      @JsonInclude(NON_DEFAULT) boolean disabled,
+      Optional<AccountKind> kind) {
+    /// Creates the entry of an ordinary account that is not disabled.
     public User(
         String username,
         boolean online,
@@ -324,11 +327,11 @@ public sealed interface OkPayload {
         boolean blocked,
         boolean guest,
         Optional<String> name) {
-      this(username, online, lastSeen, blocked, guest, name, false);
+      this(username, online, lastSeen, blocked, guest, name, false, Optional.empty());
     }
   }
 
-  /// The response to PROFILES. It omits accounts that have neither a real name nor an avatar.
+  /// The response to PROFILES. It omits accounts that have no real name, avatar or `kind`.
   record Profiles(List<ProfileInfo> profiles) implements OkPayload {}
 
   /// The real name and the avatar of an account.
@@ -336,7 +339,11 @@ public sealed interface OkPayload {
   /// @param faceId changes whenever the avatar does
   /// @param face the avatar as a JPEG in base64, if it was requested
   record ProfileInfo(
-      String username, Optional<String> name, Optional<String> faceId, Optional<String> face) {}
+      String username,
+      Optional<String> name,
+      Optional<String> faceId,
+      Optional<String> face,
+      Optional<AccountKind> kind) {}
 
   record AllRooms(List<RoomState> rooms, boolean more) implements OkPayload {}
 
@@ -389,7 +396,8 @@ public sealed interface OkPayload {
       Optional<String> name,
       @JsonInclude(NON_DEFAULT) boolean exempt,
       @JsonInclude(NON_DEFAULT) boolean suspended,
-      Optional<List<AccountWebhook>> webhooks) {}
+      Optional<List<AccountWebhook>> webhooks,
+      Optional<AccountKind> kind) {}
 
   /// A webhook that an account has created.
   ///
@@ -854,7 +862,16 @@ public sealed interface OkPayload {
 
   /// A member of a room. `role` is owner, moderator or member.
   record MemberInfo(
-      String username, String role, boolean online, @JsonInclude(NON_DEFAULT) boolean guest) {}
+      String username,
+      String role,
+      boolean online,
+      @JsonInclude(NON_DEFAULT) boolean guest,
+      Optional<AccountKind> kind) {
+    /// Creates the entry of an ordinary account.
+    public MemberInfo(String username, String role, boolean online, boolean guest) {
+      this(username, role, online, guest, Optional.empty());
+    }
+  }
 
   record Bans(List<BanInfo> bans, boolean more) implements OkPayload {}
 

@@ -36,6 +36,7 @@ record AccountCommands(
           ui.info(
               "@"
                   + user.username()
+                  + TextTable.mark(user.kind())
                   + user.name().map(real -> " (" + real + ")").orElse("")
                   + (user.online() ? " is online" : " is offline" + seen)
                   + (user.guest() ? ", as a guest" : "")

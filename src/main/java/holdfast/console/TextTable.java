@@ -3,10 +3,13 @@ package holdfast.console;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.api.TermText;
+import holdfast.chat.model.AccountKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 
@@ -22,9 +25,14 @@ public final class TextTable {
           List.of(
               "@" + user.username(),
               user.online() ? "online" : seen,
-              user.guest() ? "guest" : user.name().orElse("")));
+              user.guest() ? "guest" : (user.name().orElse("") + mark(user.kind())).strip()));
     }
     return listed(rows, "No account found.");
+  }
+
+  /// Returns the text that follows the name of an account that is not ordinary.
+  static String mark(Optional<AccountKind> kind) {
+    return kind.map(one -> " (" + one.name().toLowerCase(Locale.ROOT) + ")").orElse("");
   }
 
   public static List<String> rooms(OkPayload.Rooms rooms) {
@@ -47,7 +55,8 @@ public final class TextTable {
           List.of(
               "@" + member.username(),
               (member.role().equals("member") ? "" : member.role())
-                  + (member.guest() ? " guest" : ""),
+                  + (member.guest() ? " guest" : "")
+                  + mark(member.kind()),
               member.online() ? "online" : ""));
     }
     return listed(rows, "No members.");

@@ -239,6 +239,7 @@ class ClientCodecTest {
                     none(),
                     false,
                     false,
+                    Optional.empty(),
                     Optional.empty())),
             false),
         new OkPayload.Existence(true),
@@ -300,7 +301,7 @@ class ClientCodecTest {
             new OkPayload.Profiles(
                 List.of(
                     new OkPayload.ProfileInfo(
-                        "anna", Optional.of("Anna"), Optional.of("7"), none()))),
+                        "anna", Optional.of("Anna"), Optional.of("7"), none(), Optional.empty()))),
             new OkPayload.Webhooks(
                 List.of(new OkPayload.WebhookInfo("00ff", "ci[bot]", "bob", 5, true))),
             new OkPayload.Push("BA", Optional.of("https://a/b")),
@@ -613,6 +614,7 @@ class ClientCodecTest {
                     none(),
                     false,
                     false,
+                    Optional.empty(),
                     Optional.empty())),
             false),
         new OkPayload.Members(

@@ -28,6 +28,7 @@ enum Numeric {
   END_OF_LIST(323, "End of /LIST"),
   CHANNEL_MODE(324, ""),
   WHOIS_ACCOUNT(330, "is logged in as"),
+  WHOIS_BOT(335, "is a bot"),
   NO_TOPIC(331, "No topic is set"),
   TOPIC(332, ""),
   INVITING(341, ""),

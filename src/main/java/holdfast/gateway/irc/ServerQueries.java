@@ -15,7 +15,7 @@ final class ServerQueries {
   private static final List<String> SUPPORTED =
       List.of(
           "NETWORK=%s CASEMAPPING=ascii CHANTYPES=# PREFIX=(oh)@% CHANMODES=b,,,int CHANNELLEN=33 NICKLEN=32 NAMELEN=48 USERLEN=32 TOPICLEN=512 MODES=4",
-          "TARGMAX=PRIVMSG:4,NOTICE:,TAGMSG:1,JOIN:,PART:,KICK:,NAMES:1,WHOIS:1 ELIST=MU SAFELIST WHOX UTF8ONLY MONITOR=100 CHATHISTORY=200 MSGREFTYPES=msgid,timestamp CLIENTTAGDENY=*,-reply,-draft/reply,-draft/react,-draft/unreact,-typing");
+          "TARGMAX=PRIVMSG:4,NOTICE:,TAGMSG:1,JOIN:,PART:,KICK:,NAMES:1,WHOIS:1 ELIST=MU SAFELIST WHOX BOT=B UTF8ONLY MONITOR=100 CHATHISTORY=200 MSGREFTYPES=msgid,timestamp CLIENTTAGDENY=*,-reply,-draft/reply,-draft/react,-draft/unreact,-typing");
 
   /// The help text: the commands that users type, with their parameters.
   private static final List<String> USAGES =

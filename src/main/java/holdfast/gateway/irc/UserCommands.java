@@ -5,6 +5,7 @@ import holdfast.api.InvalidRequestException;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
+import holdfast.chat.model.AccountKind;
 import holdfast.wire.ErrorMessages;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,13 @@ final class UserCommands {
   ///
   /// @param room the room, or `*` if the query is not about a room
   /// @param prefix the prefix for the account's role in that room
-  private record Row(String room, String name, boolean online, String prefix, boolean guest) {}
+  private record Row(
+      String room,
+      String name,
+      boolean online,
+      String prefix,
+      boolean guest,
+      Optional<AccountKind> kind) {}
 
   UserCommands(Reply reply) {
     this.reply = reply;
@@ -54,7 +61,7 @@ final class UserCommands {
       do {
         OkPayload.Users page = users(mask, after, Reply.PAGE);
         for (OkPayload.User user : page.users()) {
-          row(fields, new Row("*", user.username(), user.online(), "", user.guest()));
+          row(fields, new Row("*", user.username(), user.online(), "", user.guest(), user.kind()));
         }
         after = Reply.nextPage(page.more(), page.users(), OkPayload.User::username);
       } while (after.isPresent());
@@ -70,7 +77,8 @@ final class UserCommands {
                           m.username(),
                           m.online(),
                           RoomCommands.prefix(m.role()),
-                          m.guest())));
+                          m.guest(),
+                          m.kind())));
     }
     reply.numeric(Numeric.END_OF_WHO, mask);
   }
@@ -78,7 +86,7 @@ final class UserCommands {
   private void row(Optional<String> fields, Row row) {
     Profiles.Profile profile = profiles.of(row.name());
     boolean isHere = row.online() && profile.away().isEmpty();
-    String flags = (isHere ? "H" : "G") + row.prefix();
+    String flags = (isHere ? "H" : "G") + row.prefix() + (isBot(row.kind()) ? "B" : "");
     if (fields.isEmpty()) {
       reply.numeric(
           Numeric.WHO,
@@ -113,6 +121,10 @@ final class UserCommands {
       }
     }
     reply.numeric(Numeric.WHOX, values.toArray(String[]::new));
+  }
+
+  private static boolean isBot(Optional<AccountKind> kind) {
+    return kind.equals(AccountKind.BOT.mark());
   }
 
   /// Returns a page of the users that match a name or pattern. An invalid pattern matches none.
@@ -152,6 +164,9 @@ final class UserCommands {
           user.name().orElse(profile.realName()));
       reply.numeric(Numeric.WHOIS_SERVER, name, client.server(), "Holdfast");
       reportIfAway(user);
+      if (isBot(user.kind())) {
+        reply.numeric(Numeric.WHOIS_BOT, name);
+      }
       if (!user.guest()) {
         reply.numeric(Numeric.WHOIS_ACCOUNT, name, name);
       }

@@ -114,7 +114,8 @@ final class UserRequests {
         /* webhooks= */ Optional.of(account)
             .filter(named -> named.username().equals(pattern))
             .map(named -> webhooks(by, named.id()))
-            .filter(found -> !found.isEmpty()));
+            .filter(found -> !found.isEmpty()),
+        /* kind= */ account.kind().mark());
   }
 
   /// Returns the working webhooks that `creator` has created, as `by` may see them.

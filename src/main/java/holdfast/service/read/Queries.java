@@ -12,6 +12,7 @@ import holdfast.chat.ChatEvent;
 import holdfast.chat.Mentions;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.LoginSession;
@@ -43,6 +44,7 @@ import holdfast.storage.chat.MainViewReads;
 import holdfast.storage.chat.MentionReads.MentionPage;
 import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.Page;
+import holdfast.storage.chat.ReadView;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.storage.chat.ThreadReads.ThreadPage;
 import java.util.ArrayList;
@@ -627,7 +629,8 @@ public final class Queries {
               row.username(),
               RoomRoles.text(row.role()),
               presence.isOnline(row.account()),
-              row.guest()));
+              row.guest(),
+              row.kind().mark()));
     }
     boolean listsInvited =
         request.after().isEmpty()
@@ -835,20 +838,36 @@ public final class Queries {
               blocked.contains(account.id()),
               account.isGuest(),
               Optional.ofNullable(profiles.get(account.username())).flatMap(ProfileRow::name),
-              account.isDisabled()));
+              account.isDisabled(),
+              account.kind().mark()));
     }
     return new OkPayload.Users(users, page.more());
   }
 
   private OkPayload profiles(ClientRequest.Profiles request, Login login) {
     return new OkPayload.Profiles(
-        reads
-            .run(view ->
-                view.lists().profiles(login.account(), request.usernames(), request.faces()))
-            .stream()
-            .map(row ->
-                new OkPayload.ProfileInfo(row.username(), row.name(), row.faceId(), row.face()))
-            .toList());
+        reads.run(view ->
+            request.usernames().stream()
+                .flatMap(username -> profile(view, login, username, request.faces()).stream())
+                .toList()));
+  }
+
+  /// Returns the account's kind even if its profile is hidden, because its messages are still
+  /// shown.
+  private static Optional<OkPayload.ProfileInfo> profile(
+      ReadView view, Login login, String username, boolean withAvatar) {
+    Optional<AccountKind> kind =
+        view.rows().accountNamed(username).flatMap(found -> found.kind().mark());
+    Optional<ProfileRow> row =
+        view.lists().profiles(login.account(), List.of(username), withAvatar).stream().findFirst();
+    return Optional.of(
+            new OkPayload.ProfileInfo(
+                username,
+                row.flatMap(ProfileRow::name),
+                row.flatMap(ProfileRow::faceId),
+                row.flatMap(ProfileRow::face),
+                kind))
+        .filter(_ -> row.isPresent() || kind.isPresent());
   }
 
   // ---- missed events

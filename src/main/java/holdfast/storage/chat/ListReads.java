@@ -2,11 +2,13 @@ package holdfast.storage.chat;
 
 import holdfast.chat.ChatEvent;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
 import java.util.Map;
@@ -247,7 +249,9 @@ public final class ListReads {
     // accounts.
     List<MemberRow> found =
         main.query(
-                "SELECT a.id, a.username, m.role, a.password_hash = '' FROM room_member m CROSS JOIN account a ON a.id = m.account"
+                "SELECT a.id, a.username, m.role, a.password_hash = '', "
+                    + (Schema.isAtLeast(main, Schema.VERSION_1_6) ? "a.kind" : "'ORDINARY'")
+                    + " FROM room_member m CROSS JOIN account a ON a.id = m.account"
                     + " WHERE m.room = ? AND a.username > ? ORDER BY a.username LIMIT ?")
             .set(1, room)
             .set(2, afterUsername.orElse(""))
@@ -257,7 +261,8 @@ public final class ListReads {
                     row.getLong(1),
                     row.getString(2),
                     ChatRows.roleOf(row.getInt(3)),
-                    row.getBoolean(4)));
+                    row.getBoolean(4),
+                    AccountKind.valueOf(row.getString(5))));
     return Page.cut(found, limit);
   }
 
@@ -303,7 +308,8 @@ public final class ListReads {
   /// A member in the list of a room's members.
   ///
   /// @param guest see `Account.isGuest`
-  public record MemberRow(long account, String username, RoomRole role, boolean guest) {}
+  public record MemberRow(
+      long account, String username, RoomRole role, boolean guest, AccountKind kind) {}
 
   /// An entry in the list of rooms. `member` and `invited` refer to the requesting account.
   public record RoomRow(Room room, long members, boolean member, boolean invited) {}

@@ -66,10 +66,10 @@ export class Profiles {
       const usernames = names.slice(from, from + max);
       const response = await this.#sync.read('PROFILES', { usernames, faces });
       const profiles = { ...this.#store.state.profiles };
-      const found = response.profiles.map(({ username, name, face_id: avatarId, face }) => {
+      const found = response.profiles.map(({ username, name, face_id: avatarId, face, kind }) => {
         const known = own(profiles, username);
         const kept = known?.avatarId === avatarId ? known?.avatar : undefined;
-        return [username, { name, avatarId, avatar: face ? `data:image/jpeg;base64,${face}` : kept }];
+        return [username, { name, avatarId, avatar: face ? `data:image/jpeg;base64,${face}` : kept, ...(kind && { kind }) }];
       });
       usernames.forEach(name => delete profiles[name]);
       this.#store.change({ profiles: { ...profiles, ...Object.fromEntries(found) } });

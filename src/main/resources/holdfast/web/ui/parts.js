@@ -90,15 +90,17 @@ export function Avatar({ name, online = undefined, small = false }) {
  * any real name. For an account without a real name, `otherwise` is shown.
  */
 export function Name({ of, otherwise = senderName(of) }) {
-  const { name } = useProfile(of);
-  return html`<${Names} name=${name} username=${of} otherwise=${otherwise} />`;
+  const { name, kind } = useProfile(of);
+  return html`<${Names} name=${name} username=${of} otherwise=${otherwise} kind=${kind} />`;
 }
 
 /** Like `Name`, for a caller that already has the real name. */
-export const Names = ({ name, username, otherwise = username }) =>
-  name
-    ? html`<span class="names"><bdi class="real-name">${name}</bdi> <bdi class="username">@${username}</bdi></span>`
-    : html`<bdi>${otherwise}</bdi>`;
+export function Names({ name, username, otherwise = username, kind = undefined }) {
+  const mark = kind && html` <span class="kind">${kind}</span>`;
+  if (name)
+    return html`<span class="names"><bdi class="real-name">${name}</bdi> <bdi class="username">@${username}</bdi>${mark}</span>`;
+  return html`<bdi>${otherwise}</bdi>${mark}`;
+}
 
 /** The icon or avatar before a conversation's name in lists. */
 export const ConversationIcon = ({ name, online = undefined, isPrivate = false }) =>

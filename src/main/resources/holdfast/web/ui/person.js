@@ -32,7 +32,7 @@ function Account({ username }) {
       <${Avatar} name=${username} />
       <div>
         ${name && html`<p><b dir="auto">${name}</b></p>`}
-        <p>@${username}${user?.guest && ', a guest'}</p>
+        <p>@${username}${user?.guest && ', a guest'}${user?.kind === 'bot' && ', a bot'}</p>
         <p class="hint">${user ? (user.online ? 'Online now' : `Last seen ${relativeTime(user.last_seen)}`) : found && 'This account was deleted.'}</p>
       </div>
     </div>

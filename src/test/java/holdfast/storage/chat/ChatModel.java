@@ -379,7 +379,8 @@ public final class ChatModel {
                 account,
                 state.account(account).orElseThrow().username(),
                 state.member(room, account).orElseThrow().role(),
-                state.account(account).orElseThrow().isGuest()))
+                state.account(account).orElseThrow().isGuest(),
+                state.account(account).orElseThrow().kind()))
         .sorted(Comparator.comparing(MemberRow::username))
         .toList();
   }

@@ -47,7 +47,7 @@ const Summary = ({
   account,
 }) => html`
   <${Avatar} name=${account.username} />
-  <span class="choice-text"><b><${Names} name=${account.name} username=${account.username} /></b><small>${status(account)}</small><small>Sign-in: ${signInMethod(account)}</small></span>`;
+  <span class="choice-text"><b><${Names} name=${account.name} username=${account.username} kind=${account.kind} /></b><small>${status(account)}</small><small>Sign-in: ${signInMethod(account)}</small></span>`;
 
 export const People = ({ item }) => (item ? html`<${Person} username=${item} />` : html`<${Accounts} />`);
 
