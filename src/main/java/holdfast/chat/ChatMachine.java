@@ -255,7 +255,7 @@ public final class ChatMachine {
 
   /// Rejects an attempt by a revoked login. Its request id stays unused, because the user may sign
   /// in again and retry. The rejection is still recorded, so that the attempt is never rescued from
-  /// a lost timeline (survivor rule 9).
+  /// a lost timeline (DESIGN, rule 34).
   private ApplyResult rejectRevoked(DedupEntry attempt) {
     Outcome outcome = new Outcome.Rejected(attempt.id(), RejectionCode.NOT_LOGGED_IN, REVOKED);
     state.addRequest(attempt, outcome);

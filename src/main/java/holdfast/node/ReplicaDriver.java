@@ -309,7 +309,7 @@ public final class ReplicaDriver {
     events.add(new Event.LossAccepted());
   }
 
-  /// Makes this server continue alone at an operator's request (survivor rule 12).
+  /// Makes this server continue alone at an operator's request (DESIGN, rule 37).
   public void continueAlone(CompletableFuture<ChangeResult> result) {
     takeover.continueAlone(result);
   }

@@ -88,7 +88,7 @@ public record ClusterStatus(
           && own().map(row -> row.role().equals("PRIMARY")).orElse(false);
     }
 
-    /// Returns true if this server will continue alone without an operator (survivor rule 3).
+    /// Returns true if this server will continue alone without an operator (DESIGN, rule 28).
     public boolean willContinueAlone() {
       return status.has(ConditionCode.TAKEOVER_PENDING, member.id());
     }

@@ -683,8 +683,8 @@ final class Elections {
                 self, Timeline.of(hardState.term()), membership(), log.appliedIndex(), silent));
   }
 
-  /// Creates a timeline with this server as its primary, if that is still allowed (survivor rule
-  /// 4). The new term, the vote and the timeline's first entry are made durable together, before
+  /// Creates a timeline with this server as its primary, if that is still allowed (DESIGN, rule
+  /// 29). The new term, the vote and the timeline's first entry are made durable together, before
   /// any message is sent. Log entries after the applied index are kept, and are committed together
   /// with that first entry.
   void onTimelineProposed(MembershipReader memberships, Event.TimelineProposed event) {
@@ -724,7 +724,7 @@ final class Elections {
     }
   }
 
-  /// Decides whether an isolated server may create a timeline (survivor rules 3 and 12). Has no
+  /// Decides whether an isolated server may create a timeline (DESIGN, rules 28 and 37). Has no
   /// side effects.
   ///
   /// @param own the timeline of this server's term
@@ -749,7 +749,7 @@ final class Elections {
               && latest.isBootstrapped()
               // The membership must be from this server's current timeline. A server that is moving
               // to a timeline may have copied only the log from before that timeline began. Its
-              // membership is then outdated (survivor rule 7b).
+              // membership is then outdated (DESIGN, rule 32b).
               && Timeline.of(latest.term()).equals(own)
               && latest.index() <= appliedIndex;
       return isSafe && latest.voters().stream().allMatch(id -> id.equals(self) || silent.test(id))

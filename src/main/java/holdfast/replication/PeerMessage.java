@@ -143,8 +143,8 @@ public sealed interface PeerMessage {
   }
 
   /// Asks the primary of a higher timeline for a snapshot that includes the log, so that the sender
-  /// can join that timeline. `term` is the sender's term in its current, lower timeline (survivor
-  /// rules 5 and 7).
+  /// can join that timeline. `term` is the sender's term in its current, lower timeline (DESIGN,
+  /// rules 30 and 32).
   record TakeMeIn(long term) implements PeerMessage {
     @Override
     public String toString() {

@@ -223,7 +223,7 @@ final class ProgressTracker {
   /// Returns whether this server has applied the first entry of its timeline, so that a snapshot
   /// would contain that entry. A snapshot without that entry would give its receiver the current
   /// term but an outdated membership. With that membership, the receiver might make itself the only
-  /// voter, even though it lacks entries that were committed in this timeline (survivor rule 7b).
+  /// voter, even though it lacks entries that were committed in this timeline (DESIGN, rule 32b).
   private boolean hasAppliedTimelineStart() {
     long membershipTerm = log.memberships().applied().term();
     return log.termAt(log.commitIndex()).equals(Optional.of(term))

@@ -456,7 +456,7 @@ public final class Replica {
   /// Returns the membership for a new timeline in which this server is the only voter (see
   /// `Event.TimelineProposed`), or empty if that could lose committed entries. This server must be
   /// one of exactly two voters, and the other voter must have been silent for
-  /// `ReplicaSettings.survivorTicks` (survivor rule 3).
+  /// `ReplicaSettings.survivorTicks` (DESIGN, rule 28).
   public Optional<Membership> soloMembership() {
     return elections.soloMembership(false);
   }
@@ -468,7 +468,7 @@ public final class Replica {
   }
 
   /// Returns the membership for a new timeline that is forced by an operator. This is allowed even
-  /// if other members have more entries (survivor rule 12). Returns empty if this server knows a
+  /// if other members have more entries (DESIGN, rule 37). Returns empty if this server knows a
   /// primary of its timeline, if it is not a member of a bootstrapped cluster, or if
   /// `ReplicaSettings.survivorTicks` is 0.
   public Optional<Membership> forcedSoloMembership() {
@@ -586,7 +586,7 @@ public final class Replica {
   }
 
   /// Returns whether `peer` needs a snapshot because it is on a lower timeline. That snapshot must
-  /// include the log (survivor rule 7). Returns false until this primary has applied the first
+  /// include the log (DESIGN, rule 32). Returns false until this primary has applied the first
   /// entry of its own timeline.
   public boolean isOnLowerTimeline(ServerId peer) {
     return elections.state() instanceof Primary primary

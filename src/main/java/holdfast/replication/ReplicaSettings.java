@@ -23,7 +23,7 @@ import holdfast.util.Check;
 /// @param cacheBytesMax the maximum size of the applied commands that are kept in memory for
 ///   lagging backups
 /// @param survivorTicks how long the other of two voters must be silent before a server may
-///   continue alone (survivor rule 3), or 0 to disable both this and the demotion of silent voters
+///   continue alone (DESIGN, rule 28), or 0 to disable both this and the demotion of silent voters
 public record ReplicaSettings(
     int electionTicksMin,
     int electionTicksMax,

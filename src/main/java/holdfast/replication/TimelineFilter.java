@@ -5,7 +5,7 @@ import holdfast.replication.log.Timeline;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Separates timelines (survivor rule 5): a message from another timeline never changes this
+/// Separates timelines (DESIGN, rule 30): a message from another timeline never changes this
 /// server's term, vote, log or commit index. Also tracks the last contact with each peer, and the
 /// highest timeline seen.
 ///

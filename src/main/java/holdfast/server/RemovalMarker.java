@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /// A marker file in the data directory of a server that was removed from its cluster. It keeps the
 /// server from starting again. Without the marker, the server would resume serving after a restart
-/// unless another server were running to reject it (survivor rule 13).
+/// unless another server were running to reject it (DESIGN, rule 38).
 final class RemovalMarker {
   private static final Logger log = LoggerFactory.getLogger(RemovalMarker.class);
   private static final String FILE = "removed";

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 /// restarts all timeouts, so that guests have time to reconnect after a server failure.
 ///
 /// A server that continues alone deletes only the guests who entered while it was alone. Earlier
-/// guests may still be connected to a server that it cannot reach (survivor rule 9).
+/// guests may still be connected to a server that it cannot reach (DESIGN, rule 34).
 final class GuestRegistry {
   /// A guest without a connection is deleted after this time. Until then, the guest can resume with
   /// their token, for example after a page reload or a server failure.

@@ -107,7 +107,7 @@ public interface Store extends LogReader {
   ///
   /// An unreachable member that was demoted from voter may return with writes that no other server
   /// has. Those writes can only be identified by comparing that member's log with this server's
-  /// log. Compaction is therefore suspended while such a member may still return (survivor rule 8).
+  /// log. Compaction is therefore suspended while such a member may still return (DESIGN, rule 33).
   /// Corrupt files are dropped even then.
   Optional<LogPosition> compact(long upToIndex, long keepBytes);
 
@@ -146,7 +146,7 @@ public interface Store extends LogReader {
   long logBytes();
 
   /// Returns roughly how many bytes the log has grown since compaction was suspended, or 0 if
-  /// compaction is not suspended. See `compact` for when that happens (survivor rule 8).
+  /// compaction is not suspended. See `compact` for when that happens (DESIGN, rule 33).
   long logBytesSinceFreeze();
 
   /// Returns the log's fsync latency in ms, measured as the shortest of the last few fsyncs.

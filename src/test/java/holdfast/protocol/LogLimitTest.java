@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// Tests an absent non-voting member whose backlog exceeds the log retention limit. The other
-/// servers keep accepting writes, and the member can still return (survivor rule 8).
+/// servers keep accepting writes, and the member can still return (DESIGN, rule 33).
 @Tag("slow")
 final class LogLimitTest {
   private static final String LONG_TEXT = "\ud83d\ude00".repeat(8_000);

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Tests the demotion of silent voters, and continuing alone (survivor rules 2, 3, 4 and 12).
+/// Tests the demotion of silent voters, and continuing alone (DESIGN, rules 27, 28, 29 and 37).
 final class SurvivorTest {
   private static final int TAKEOVER = 60;
   private static final ReplicaSettings OFF = TestServer.SETTINGS;

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Tests the separation of timelines (survivor rules 5 and 6).
+/// Tests the separation of timelines (DESIGN, rules 30 and 31).
 final class TimelineFilterTest {
   private static final ReplicaSettings SETTINGS = TestServer.SETTINGS;
   private static final long HIGHER = new Timeline(1, 3).firstTerm();

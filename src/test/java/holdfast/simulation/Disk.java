@@ -677,7 +677,7 @@ class Disk implements Store {
     restarted();
   }
 
-  /// Moves to a higher timeline (survivor rule 7), and rescues every write after the last entry
+  /// Moves to a higher timeline (DESIGN, rule 32), and rescues every write after the last entry
   /// that both logs share.
   private void rescue(MemoryLog theirs) {
     List<LogEntry> own = log.entries();

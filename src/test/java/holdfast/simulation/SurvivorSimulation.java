@@ -168,7 +168,7 @@ final class SurvivorSimulation {
       phase("kill one of " + left.size());
       await("the next failure is tolerated", PROGRESS_US, () -> tolerates(left));
       // Five voters tolerate a second failure before the first has led to a demotion. Neither
-      // could be demoted then (survivor rule 2).
+      // could be demoted then (DESIGN, rule 27).
       if (left.size() > 3) {
         await("the failed voter is demoted", PROGRESS_US, () -> areTheVoters(left));
       }

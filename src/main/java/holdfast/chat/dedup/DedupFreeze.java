@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 
 /// Suspends the expiry of deduplication entries while a cluster member may still have writes from
 /// another timeline to resubmit. Those writes are replayed under their original request ids, so
-/// duplicates must still be recognized (survivor rule 8).
+/// duplicates must still be recognized (DESIGN, rule 33).
 ///
 /// The code calls such a member *outside*. Either it has lost its vote and may return with writes
 /// that it accepted in the meantime, or it has returned and has not yet resubmitted all of those

@@ -75,7 +75,7 @@ public final class LogCompaction {
 
   /// Returns true if more than `log.keep` bytes have been written to the log since a member lost
   /// its vote. Those entries cannot be deleted, because the member may return with a divergent log
-  /// that has to be compared with them (survivor rule 8).
+  /// that has to be compared with them (DESIGN, rule 33).
   ///
   /// The result must not be cached. While writes are rejected because of this limit, the core runs
   /// no steps, so a cached value would never be refreshed.

@@ -4,8 +4,8 @@ import holdfast.replication.log.Membership;
 import java.util.function.BooleanSupplier;
 
 /// Decides whether the expiry of deduplication entries must be frozen. A member that has lost its
-/// vote may return and resubmit writes, and duplicates among them must still be recognized
-/// (survivor rule 8). Owned by the replica thread.
+/// vote may return and resubmit writes, and duplicates among them must still be recognized (DESIGN,
+/// rule 33). Owned by the replica thread.
 public final class DedupFreezePolicy {
   private final BooleanSupplier frozen;
   private final BooleanSupplier rescues;

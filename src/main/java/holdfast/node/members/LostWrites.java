@@ -81,7 +81,7 @@ public final class LostWrites {
 
   /// Returns whether a log can never contain the entry that another server has `committed`. Only
   /// committed entries are compared, so the result is also right on a deposed primary. Entries of
-  /// another timeline are rescued instead (survivor rule 7).
+  /// another timeline are rescued instead (DESIGN, rule 32).
   ///
   /// @param termAt returns the term of an entry of the log, or empty if it is compacted
   static boolean isLost(

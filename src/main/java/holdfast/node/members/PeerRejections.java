@@ -74,8 +74,8 @@ final class PeerRejections {
   ///
   /// A server that continues alone always knows a primary, namely itself. It nevertheless stops
   /// after the timeout if a member reports that it was removed, and no member accepts its
-  /// connection. Otherwise it would accept writes that never reach another server (survivor rule
-  /// 13).
+  /// connection. Otherwise it would accept writes that never reach another server (DESIGN, rule
+  /// 38).
   ///
   /// @param others the members whose rejections count
   /// @param hasPrimary whether this server knows a primary, which may be itself

@@ -73,8 +73,8 @@ public final class PrimaryRoute {
   }
 
   /// Returns true if `otherTerm` belongs to this server's timeline. Indexes and terms of other
-  /// timelines must be ignored, because the same index holds a different command there (survivor
-  /// rule 5).
+  /// timelines must be ignored, because the same index holds a different command there (DESIGN,
+  /// rule 30).
   public boolean isOwnTimeline(long otherTerm) {
     return Timeline.of(otherTerm).equals(Timeline.of(term));
   }

@@ -518,8 +518,8 @@ public final class SnapshotManager {
     return term == replica.term() && replica.primary().equals(Optional.of(from));
   }
 
-  /// Returns true if `from` is the primary of a later timeline that this server is joining
-  /// (survivor rule 7).
+  /// Returns true if `from` is the primary of a later timeline that this server is joining (DESIGN,
+  /// rule 32).
   private boolean isTimelineSwitch(ServerId from, long term) {
     return replica.higherTimelinePrimary().equals(Optional.of(from))
         && Timeline.of(term).compareTo(Timeline.of(replica.term())) > 0;

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Replays *rescued* writes. These are writes from a lost timeline that exist only on this server.
-/// They are replayed one at a time, in order, with their original request ids (survivor rule 9).
+/// They are replayed one at a time, in order, with their original request ids (DESIGN, rule 34).
 /// Each is submitted to `PendingWrites` like a client's write, and its row is deleted once it is
 /// applied locally. Owned by the replica thread.
 public final class RescuedWriteReplayer {

@@ -89,7 +89,7 @@ public final class SurvivorTakeover {
   ///
   /// This is needed when `primary` returns after being absent for longer than the log is retained.
   /// This server cannot join the timeline of `primary` then, so `primary` has to join the new
-  /// timeline (survivor rule 8). Returns empty unless this server is a voter, because a learner may
+  /// timeline (DESIGN, rule 33). Returns empty unless this server is a voter, because a learner may
   /// be far behind. So may a voter that was rolled back.
   public Optional<Event> outrank(ServerId primary) {
     Optional<Membership> membership =

@@ -176,7 +176,7 @@ public record MemberAdvice(OkPayload.Status view, boolean survivor) {
         : Optional.empty();
   }
 
-  /// Returns the voters whose absence prevents promotions (DESIGN, rule 23; survivor rule 2).
+  /// Returns the voters whose absence prevents promotions (DESIGN, rules 23 and 27).
   private List<ServerStatus> blockingVoters() {
     int voters = rows(ServerStatus::voter).size();
     List<ServerStatus> absent = rows(row -> row.voter() && !row.isInSync());

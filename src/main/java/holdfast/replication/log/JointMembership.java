@@ -5,8 +5,8 @@ import java.util.List;
 
 /// The memberships whose majorities are needed for a commit. Normally only `latest` is needed, and
 /// `before` equals it. If `latest` changes the set of voters, a majority of the previous
-/// membership, `before`, is needed as well until the change is known to be committed (survivor rule
-/// 2).
+/// membership, `before`, is needed as well until the change is known to be committed (DESIGN, rule
+/// 27).
 ///
 /// Votes, check quorum and read indexes use only `latest`, as in thesis §4.1: the majorities of two
 /// memberships that differ by one voter always overlap.

@@ -9,7 +9,7 @@ import java.util.Comparator;
 ///
 /// The first timeline is (0, 0), and without `survivor.takeover` there is no other. Timelines are
 /// ordered by number, then by creator. When servers of two timelines meet, the higher timeline
-/// always wins (survivor rule 6).
+/// always wins (DESIGN, rule 31).
 ///
 /// @param number 0 to 4095, higher than any number that the creator had seen
 /// @param creator the id of the server that created the timeline, or 0 for the first timeline and

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 /// @param staysInSync tests whether a learner has been in sync for `ReplicaSettings.caughtUpTicks`
 /// @param survivor whether survivor mode is on. All voters of a new membership must then be in
 ///   sync, and not just a quorum, because a voter that failed during the change would keep the
-///   others from continuing (survivor rule 2).
+///   others from continuing (DESIGN, rule 27).
 public record MemberRules(
     ServerId self,
     Membership current,

@@ -516,8 +516,8 @@ final class FileKeeper implements Workers.Work {
           "keeping expired unsent files, because no read index was confirmed: {}", e.getMessage());
       return;
     }
-    // While requests are still recognized, they may be resubmitted, and need their files (survivor
-    // rule 8).
+    // While requests are still recognized, they may be resubmitted, and need their files (DESIGN,
+    // rule 33).
     long requestAgeMs = settings.unsentRetention().toMillis();
     Optional<Instant> cutoff =
         reads

@@ -23,8 +23,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Rescues the writes that exist only on this server when it moves to a later timeline (survivor
-/// rule 7). These are the client writes after the last common log entry, in log order.
+/// Rescues the writes that exist only on this server when it moves to a later timeline (DESIGN,
+/// rule 32). These are the client writes after the last common log entry, in log order.
 ///
 /// Writes that were rejected in the old timeline are dropped, because their clients know of the
 /// rejection and nothing depends on them. Writes whose outcome is unknown (`LostOutcomes`) are

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the replay of a lost timeline's writes (survivor rule 9). Uses a server that has moved to
+/// Tests the replay of a lost timeline's writes (DESIGN, rule 34). Uses a server that has moved to
 /// another timeline, its real database, and a scripted primary.
 final class RescuedWriteReplayerTest {
   private static final long TERM = 3;

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /// Tests when a server continues alone, automatically or at an operator's request, and what it
-/// reports (survivor rules 3, 4, 8 and 12).
+/// reports (DESIGN, rules 28, 29, 33 and 37).
 final class SurvivorTakeoverTest {
   private static final int TICKS = 1_000;
   private static final Duration TAKEOVER = Duration.ofSeconds(10);
