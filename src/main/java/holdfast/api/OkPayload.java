@@ -332,7 +332,15 @@ public sealed interface OkPayload {
   }
 
   /// The response to PROFILES. It omits accounts that have no real name, avatar or `kind`.
-  record Profiles(List<ProfileInfo> profiles) implements OkPayload {}
+  ///
+  /// @param deleted the requested accounts that are deleted
+  /// @param administrator whether the caller is an administrator; present if it is among the
+  ///   requested accounts
+  record Profiles(
+      List<ProfileInfo> profiles,
+      @JsonInclude(NON_EMPTY) List<String> deleted,
+      Optional<Boolean> administrator)
+      implements OkPayload {}
 
   /// The real name and the avatar of an account.
   ///
@@ -358,7 +366,8 @@ public sealed interface OkPayload {
       RoomAccounts owners,
       RoomAccounts members,
       long messages,
-      Optional<Long> lastMessage) {}
+      Optional<Long> lastMessage,
+      @JsonInclude(NON_DEFAULT) long deletedMessages) {}
 
   /// The owners or the members of a room.
   ///
@@ -418,6 +427,7 @@ public sealed interface OkPayload {
   ///   thread; present only if the request set `timeline`
   /// @param unsearchedSeq present if the server stopped looking for unread messages early; there
   ///   may be more unread messages at or below this seq
+  /// @param members for a group, some of its other members
   record Conversation(
       String conversation,
       long lastSeq,
@@ -429,7 +439,8 @@ public sealed interface OkPayload {
       @JsonProperty("private") @JsonInclude(NON_DEFAULT) boolean isPrivate,
       @JsonUnwrapped RoomOptionsInfo options,
       Optional<List<Long>> unreadSeqs,
-      Optional<Long> unsearchedSeq) {}
+      Optional<Long> unsearchedSeq,
+      @JsonInclude(NON_EMPTY) List<String> members) {}
 
   /// A preview of a conversation's newest message. `text` has its first 200 code points, and is
   /// empty if the message is `deleted`.
@@ -492,7 +503,9 @@ public sealed interface OkPayload {
   /// @param replies the number of replies, including deleted ones
   /// @param repliers the users who replied, most recent first
   /// @param lastSeq the seq of the newest reply
-  record ThreadInfo(long replies, List<String> repliers, long lastSeq) {}
+  /// @param deleted how many of `replies` are deleted
+  record ThreadInfo(
+      long replies, List<String> repliers, long lastSeq, @JsonInclude(NON_DEFAULT) long deleted) {}
 
   /// A page of the messages of which the caller was notified, newest first.
   ///
@@ -797,6 +810,8 @@ public sealed interface OkPayload {
   /// An entry in the list of rooms. `member` and `invited` refer to the caller.
   ///
   /// @param wasReadOnly whether the room is archived, and was read-only before that
+  /// @param deletedMessages the number of tombstones; only for an owner who asks for this room by
+  ///   name
   record RoomInfo(
       String room,
       String topic,
@@ -805,7 +820,8 @@ public sealed interface OkPayload {
       boolean member,
       @JsonInclude(NON_DEFAULT) boolean invited,
       @JsonUnwrapped RoomOptionsInfo options,
-      @JsonInclude(NON_DEFAULT) boolean wasReadOnly) {
+      @JsonInclude(NON_DEFAULT) boolean wasReadOnly,
+      @JsonInclude(NON_DEFAULT) long deletedMessages) {
     public RoomInfo(
         String room,
         String topic,
@@ -814,7 +830,7 @@ public sealed interface OkPayload {
         boolean member,
         boolean invited,
         RoomOptionsInfo options) {
-      this(room, topic, isPrivate, members, member, invited, options, false);
+      this(room, topic, isPrivate, members, member, invited, options, false, 0);
     }
 
     /// Returns the room's title, posting restriction and topic as one string, for clients that can

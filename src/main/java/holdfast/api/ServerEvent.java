@@ -122,8 +122,15 @@ public sealed interface ServerEvent {
       implements ServerEvent, Resumable {}
 
   /// Messages were deleted. `by` is the username of the account that deleted them.
+  ///
+  /// @param hidden whether they were deleted only for the receiver, and so leave no tombstones
   record MessageDeleted(
-      String conversation, List<Long> seqs, String by, Optional<String> reason, String cursor)
+      String conversation,
+      List<Long> seqs,
+      String by,
+      Optional<String> reason,
+      @JsonInclude(NON_DEFAULT) boolean hidden,
+      String cursor)
       implements ServerEvent, Resumable {}
 
   /// Retention has deleted the conversation's messages up to `seq`.
@@ -175,8 +182,8 @@ public sealed interface ServerEvent {
   /// misses it does not receive it later.
   record Presence(String username, boolean online) implements ServerEvent {}
 
-  /// A contact of the receiver, or a member of one of its rooms, has changed its profile. This
-  /// event has no cursor and is not replayed. See [OkPayload.ProfileInfo].
+  /// A contact of the receiver, or a member of one of its rooms, has changed its profile, role or
+  /// state. This event has no cursor and is not replayed. See [OkPayload.ProfileInfo].
   record Profile(String username, Optional<String> name, Optional<String> faceId)
       implements ServerEvent {}
 

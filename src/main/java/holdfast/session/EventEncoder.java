@@ -87,6 +87,7 @@ public final class EventEncoder {
                   d.seqs(),
                   Account.originalName(accountName.apply(d.account())),
                   Optional.of(d.reason()).filter(reason -> !reason.isEmpty()),
+                  d.hidden(),
                   cursor));
       case ChatEvent.Expired e ->
           shared(

@@ -79,7 +79,7 @@ final class PresenceNotifier {
     enqueue(accounts, new PendingChange(true, nowNanos + OFFLINE_DELAY_NANOS));
   }
 
-  /// Called when the account has changed its real name or its avatar.
+  /// Called when the result of PROFILES has changed for the account, or it is no longer a guest.
   void changedProfile(long account) {
     if (changedProfiles.size() < PENDING_MAX) {
       changedProfiles.add(account);

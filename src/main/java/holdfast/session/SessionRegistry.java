@@ -332,6 +332,9 @@ public final class SessionRegistry implements LocalClients {
       if (event instanceof ChatEvent.TokensRevoked revoked
           && entry.command() instanceof Command.Write cause) {
         onTokensRevoked(revoked, cause);
+        if (revoked.deleted()) {
+          notifier.changedProfile(revoked.account());
+        }
       }
     }
     guests.onApplied(entry);
@@ -348,6 +351,10 @@ public final class SessionRegistry implements LocalClients {
         case Command.UseTicket use -> onSessionEnded(use.request().account());
         case Command.SsoPolicyWrite _ -> endLogins(publisher.loggedIn(), SsoPolicy.SUSPENDED);
         case Command.SetProfile set -> notifier.changedProfile(set.request().account());
+        case Command.SetAdministrator set -> notifier.changedProfile(set.account());
+        // A guest has no profile, and is about to be deleted.
+        case Command.DisableAccount disable when !guests.isGuest(disable.account()) ->
+            notifier.changedProfile(disable.account());
         case Command.MarkSeen mark ->
             publisher.pushSeen(mark.request().account(), mark.conversation());
         // The preferences of account 0 are the cluster's settings.
@@ -356,6 +363,7 @@ public final class SessionRegistry implements LocalClients {
         case Command.EnterAsGuest _ -> publisher.setGuest(entry.id(), true);
         case Command.Register register when register.guest() != 0 -> {
           publisher.setGuest(register.guest(), false);
+          notifier.changedProfile(register.guest());
           publisher
               .connectionsOf(register.guest())
               .forEach(one -> sessionSeen(one, one.login().orElseThrow()));

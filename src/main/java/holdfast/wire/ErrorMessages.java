@@ -78,6 +78,10 @@ public final class ErrorMessages {
     return switch (field) {
       case "seq" -> "number";
       case "username" -> "name";
+      case "new" -> "new password";
+      case "old" -> "current password";
+      case "to" -> "recipient";
+      case "face" -> "picture";
       default -> field.replace('_', ' ');
     };
   }

@@ -157,7 +157,8 @@ public final class TestPayloads {
         false,
         RoomOptionsInfo.NONE,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   public static ServerEvent.Room roomEvent(

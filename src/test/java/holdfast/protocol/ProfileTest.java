@@ -3,6 +3,7 @@ package holdfast.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import holdfast.chat.model.Account;
 import holdfast.chat.model.Profile;
 import holdfast.protocol.TestServers.TestUser;
 import java.awt.image.BufferedImage;
@@ -58,6 +59,34 @@ final class ProfileTest {
         assertEquals(anna.name(), event.path("username").asString());
         assertEquals("Anna Müller", event.path("name").asString());
       }
+    }
+  }
+
+  @Test
+  void aDisabledAccountsTokenIsRejectedWithTheReason() throws Exception {
+    TestUser anna = servers.newUser("anna");
+    int primary = servers.primary();
+    try (RawClient operator = servers.operator(primary);
+        RawClient client = servers.client(primary)) {
+      operator.ok("DISABLE_ACCOUNT", "{'username':'%s'}".formatted(anna.name()));
+      JsonNode error =
+          client.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(anna.token()));
+      assertEquals(Account.DISABLED, error.path("message").asString());
+    }
+  }
+
+  @Test
+  void aContactLearnsOfADeletedAccount() throws IOException {
+    TestUser anna = servers.newUser("anna");
+    try (RawClient own = servers.as(anna, 1);
+        RawClient contact = servers.as(servers.newUser("contact"), 2)) {
+      contact.ok("SEND", "{'to':'@%s','text':'hi'}".formatted(anna.name()));
+      own.ok("DELETE_ACCOUNT", "{'password':'%s'}".formatted(TestServers.PASSWORD));
+      assertEquals(anna.name(), contact.profile().path("username").asString());
+      JsonNode found =
+          contact.ok("PROFILES", "{'usernames':['%s','no-such']}".formatted(anna.name()));
+      assertEquals("[\"%s\"]".formatted(anna.name()), found.path("deleted").toString());
+      assertFalse(found.has("administrator"));
     }
   }
 

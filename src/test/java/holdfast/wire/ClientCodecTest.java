@@ -301,7 +301,9 @@ class ClientCodecTest {
             new OkPayload.Profiles(
                 List.of(
                     new OkPayload.ProfileInfo(
-                        "anna", Optional.of("Anna"), Optional.of("7"), none(), Optional.empty()))),
+                        "anna", Optional.of("Anna"), Optional.of("7"), none(), Optional.empty())),
+                List.of("jo"),
+                Optional.of(false)),
             new OkPayload.Webhooks(
                 List.of(new OkPayload.WebhookInfo("00ff", "ci[bot]", "bob", 5, true))),
             new OkPayload.Push("BA", Optional.of("https://a/b")),
@@ -395,7 +397,8 @@ class ClientCodecTest {
                     new OkPayload.RoomAccounts(0, 0, List.of()),
                     new OkPayload.RoomAccounts(1, 1, List.of("anna")),
                     3,
-                    Optional.of(5L))),
+                    Optional.of(5L),
+                    1)),
             false),
         new OkPayload.Retention(7, Optional.of("restore"), Optional.of(5L), 3),
         new OkPayload.History(List.of(), false, Optional.empty(), 4),
@@ -488,7 +491,7 @@ class ClientCodecTest {
             none(0),
             List.of(),
             false,
-            Optional.of(new OkPayload.ThreadInfo(1, List.of("anna"), 4)),
+            Optional.of(new OkPayload.ThreadInfo(1, List.of("anna"), 4, 1)),
             List.of());
     OkPayload.HistoryMessage reply =
         new OkPayload.HistoryMessage(
@@ -539,7 +542,8 @@ class ClientCodecTest {
         false,
         OkPayload.RoomOptionsInfo.NONE,
         Optional.of(List.of(2L, 4L)),
-        Optional.of(1L));
+        Optional.of(1L),
+        List.of("bob"));
   }
 
   private static OkPayload.HistoryMessage broadcast() {
@@ -724,9 +728,10 @@ class ClientCodecTest {
         new ServerEvent.Expired("#r", 4, CURSOR),
         new ServerEvent.FilesRemoved("#r", 4, List.of("a".repeat(32)), CURSOR),
         new ServerEvent.MessageEdited("#r", 4, "hi!", 9, "c2.3fa9c012.5.0"),
-        new ServerEvent.MessageDeleted("@bob", List.of(4L, 7L), "bob", none(), "c2.3fa9c012.5.0"),
         new ServerEvent.MessageDeleted(
-            "#r", List.of(4L), "bob", Optional.of("spam"), "c2.3fa9c012.5.0"),
+            "@bob", List.of(4L, 7L), "bob", none(), true, "c2.3fa9c012.5.0"),
+        new ServerEvent.MessageDeleted(
+            "#r", List.of(4L), "bob", Optional.of("spam"), false, "c2.3fa9c012.5.0"),
         new ServerEvent.Reaction("@bob", 4, "bob", "🐙", true, "c2.3fa9c012.5.0"),
         new ServerEvent.Typing("#r", "bob"),
         new ServerEvent.Read("@bob", "bob", 4, CURSOR),

@@ -376,7 +376,7 @@ final class EventStream {
     if (!seqs.isEmpty()) {
       var known =
           new ServerEvent.MessageDeleted(
-              conversation, seqs, event.by(), event.reason(), event.cursor());
+              conversation, seqs, event.by(), event.reason(), event.hidden(), event.cursor());
       client
           .replay()
           .addChange(conversation, seqs.getLast(), reply -> deleted(known).forEach(reply::line));

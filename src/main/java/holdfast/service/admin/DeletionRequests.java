@@ -60,7 +60,8 @@ final class DeletionRequests {
         accounts(summary.owners()),
         accounts(summary.members()),
         summary.messages(),
-        summary.lastMessage());
+        summary.lastMessage(),
+        summary.deletedMessages());
   }
 
   private static OkPayload.RoomAccounts accounts(RoomReads.Accounts accounts) {

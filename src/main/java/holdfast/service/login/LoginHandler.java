@@ -359,7 +359,7 @@ public final class LoginHandler {
       account = isSame ? account.flatMap(_ -> now) : attempt(request, now, origin);
     }
     if (account.isEmpty()) {
-      throw badCredentials();
+      throw rejectionOf(request);
     }
     // Do not remember a guest's address, because another user may take the same name later.
     if (!account.get().isGuest()) {
@@ -372,6 +372,21 @@ public final class LoginHandler {
       throw new RequestRejectedException(ErrorCode.BAD_CREDENTIALS, Account.RESET_EXPIRED);
     }
     return account.get();
+  }
+
+  /// Returns the error for credentials that match no account. Only the holder of a genuine token
+  /// learns why it has ended.
+  private RequestRejectedException rejectionOf(ClientRequest.Login request)
+      throws RequestRejectedException {
+    var key = tokenKey();
+    return request
+        .token()
+        .flatMap(token -> tokens.verify(key, token))
+        .flatMap(claims -> reads.account(claims.account()))
+        .map(account ->
+            account.isDisabled() ? Account.DISABLED : "this session has ended; sign in again")
+        .map(reason -> new RequestRejectedException(ErrorCode.BAD_CREDENTIALS, reason))
+        .orElseGet(LoginHandler::badCredentials);
   }
 
   /// Throws if the user must link the account or choose a password before signing in.

@@ -63,6 +63,9 @@ import java.util.stream.Collectors;
 /// Serves reads from the local database. If a rejection may be due to replication lag, the caller
 /// must confirm a read index and run the query again. Thread-safe; blocks on the read pool.
 public final class Queries {
+  /// The maximum number of members that CONVERSATIONS names for a group.
+  private static final int GROUP_NAMES_MAX = 6;
+
   /// Maximum length of the excerpt from each conversation's last message in a CONVERSATIONS
   /// response.
   private static final int EXCERPT_CODE_POINTS = 200;
@@ -174,6 +177,10 @@ public final class Queries {
                     excerpt(message.text()),
                     message.sentAt(),
                     message.deleted()));
+    OkPayload.RoomOptionsInfo options =
+        row.conversation().isRoom()
+            ? options(row.conversation().roomId())
+            : OkPayload.RoomOptionsInfo.NONE;
     return new OkPayload.Conversation(
         /* conversation= */ conversationName(row.conversation(), login),
         /* lastSeq= */ row.lastSeq(),
@@ -184,11 +191,14 @@ public final class Queries {
         /* peerReadSeq= */ row.peerReadSeq(),
         /* isPrivate= */ row.conversation().isRoom()
             && reads.room(row.conversation().roomId()).map(Room::isPrivate).orElse(false),
-        /* options= */ row.conversation().isRoom()
-            ? options(row.conversation().roomId())
-            : OkPayload.RoomOptionsInfo.NONE,
+        /* options= */ options,
         /* unreadSeqs= */ row.unreadSeqs(),
-        /* unsearchedSeq= */ row.unsearchedSeq());
+        /* unsearchedSeq= */ row.unsearchedSeq(),
+        /* members= */ options.group()
+            ? reads.run(view ->
+                view.lists()
+                    .otherMembers(row.conversation().roomId(), login.account(), GROUP_NAMES_MAX))
+            : List.of());
   }
 
   private OkPayload.RoomOptionsInfo options(long room) {
@@ -540,7 +550,10 @@ public final class Queries {
             .thread()
             .map(thread ->
                 new OkPayload.ThreadInfo(
-                    thread.replies(), accountNames(thread.repliers()), thread.lastSeq())),
+                    thread.replies(),
+                    accountNames(thread.repliers()),
+                    thread.lastSeq(),
+                    thread.deleted())),
         /* mentions= */ message.isImported() ? mentions(message.text()) : List.of());
   }
 
@@ -591,6 +604,12 @@ public final class Queries {
     long bytes = 0;
     for (RoomRow row : page.items()) {
       RoomOptions options = reads.run(view -> view.rows().roomOptions(row.room().id()));
+      boolean isNamedByOwner =
+          row.room().name().equals(roomPattern(request.pattern()))
+              && reads
+                  .member(row.room().id(), login.account())
+                  .filter(self -> self.role() == RoomRole.OWNER)
+                  .isPresent();
       OkPayload.RoomInfo shown =
           new OkPayload.RoomInfo(
               row.room().name(),
@@ -600,7 +619,10 @@ public final class Queries {
               row.member(),
               row.invited(),
               OkPayload.RoomOptionsInfo.of(options),
-              options.isArchived() && reads.run(view -> view.rooms().wasReadOnly(row.room().id())));
+              options.isArchived() && reads.run(view -> view.rooms().wasReadOnly(row.room().id())),
+              isNamedByOwner
+                  ? reads.run(view -> view.rooms().deletedMessages(row.room().id()))
+                  : 0);
       bytes += budget.bytesOf(shown);
       if (!rooms.isEmpty() && bytes > budget.pageBytes()) {
         return new OkPayload.Rooms(rooms, true);
@@ -845,11 +867,16 @@ public final class Queries {
   }
 
   private OkPayload profiles(ClientRequest.Profiles request, Login login) {
+    boolean isOwnRequested = request.usernames().contains(nameCache.accountName(login.account()));
     return new OkPayload.Profiles(
         reads.run(view ->
             request.usernames().stream()
                 .flatMap(username -> profile(view, login, username, request.faces()).stream())
-                .toList()));
+                .toList()),
+        reads.run(view -> view.lists().deletedAccounts(request.usernames())),
+        isOwnRequested
+            ? Optional.of(reads.run(view -> view.rows().isAdministrator(login.account())))
+            : Optional.empty());
   }
 
   /// Returns the account's kind even if its profile is hidden, because its messages are still

@@ -200,6 +200,26 @@ public final class ListReads {
         .toList();
   }
 
+  /// Returns those of the given accounts that are deleted.
+  public List<String> deletedAccounts(List<String> usernames) {
+    return usernames.stream()
+        .filter(username ->
+            main.query("SELECT count(*) FROM account WHERE username = ?1 AND deleted > 0")
+                    .set(1, username)
+                    .number()
+                > 0)
+        .toList();
+  }
+
+  /// Returns the names of up to `limit` members of a room, other than `account`, in sorted order.
+  public List<String> otherMembers(long room, long account, int limit) {
+    return main.query(
+            "SELECT a.username FROM (SELECT account FROM room_member WHERE room = ?1 AND account <> ?2"
+                + " ORDER BY account LIMIT ?3) m CROSS JOIN account a ON a.id = m.account ORDER BY 1")
+        .with(room, account, limit)
+        .list(row -> row.getString(1));
+  }
+
   /// Returns the open rooms whose names (with `#`) match `pattern`, ordered by name. A private room
   /// is included only if `account` is a member or is invited.
   public Page<RoomRow> rooms(long account, String pattern, Optional<String> after, int limit) {

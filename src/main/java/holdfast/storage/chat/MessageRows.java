@@ -7,6 +7,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.MessageFlag;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Check;
 import java.sql.ResultSet;
@@ -39,6 +40,8 @@ final class MessageRows {
 
   private static final String HIDDEN = " FROM message_change WHERE kind = 2 AND account = ?1";
   private static final String HIDDEN_IN_CONVERSATION = HIDDEN + " AND low = ?2 AND high = ?3";
+  private static final String DELETED_IN_CONVERSATION =
+      " FROM message_change WHERE kind = 1 AND low = ?1 AND high = ?2";
   private static final String REACTIONS =
       "SELECT id, message, emoji, account FROM reaction WHERE message ";
 
@@ -46,6 +49,29 @@ final class MessageRows {
 
   MessageRows(Sqlite main) {
     this.main = main;
+  }
+
+  /// Counts the deleted messages after the message `seq`. Returns 0 until the schema has the index.
+  long deletedAfter(ConversationId conversation, long seq) {
+    return Schema.isAtLeast(main, Schema.VERSION_1_6)
+        ? main.query("SELECT count(DISTINCT seq)" + DELETED_IN_CONVERSATION + " AND seq > ?3")
+            .with(conversation.low(), conversation.high(), seq)
+            .number()
+        : 0;
+  }
+
+  /// Counts the deleted ones among a thread's first `max` replies. Returns 0 until the schema has
+  /// the index.
+  long deletedReplies(ConversationId conversation, long root, int max) {
+    return Schema.isAtLeast(main, Schema.VERSION_1_6)
+        ? main.query(
+                "SELECT count(*) FROM (SELECT seq FROM reply WHERE low = ?1 AND high = ?2"
+                    + " AND root_seq = ?3 ORDER BY seq LIMIT ?4) r WHERE EXISTS (SELECT 1"
+                    + DELETED_IN_CONVERSATION
+                    + " AND seq = r.seq)")
+            .with(conversation.low(), conversation.high(), root, max)
+            .number()
+        : 0;
   }
 
   static MessageChange readChange(ResultSet row) throws SQLException {

@@ -32,6 +32,7 @@ public final class RoomReads {
       Accounts owners,
       Accounts members,
       long messages,
+      long deletedMessages,
       Optional<Long> lastMessage) {}
 
   /// Some of a room's members.
@@ -104,6 +105,12 @@ public final class RoomReads {
     return new Page<>(page.items().stream().map(this::summary).toList(), page.more());
   }
 
+  /// Counts a room's tombstones.
+  public long deletedMessages(long room) {
+    ConversationId conversation = ConversationId.room(room);
+    return new MessageRows(main).deletedAfter(conversation, index.expired(conversation).seq());
+  }
+
   private Summary summary(Room room) {
     ConversationId conversation = ConversationId.room(room.id());
     long last = index.lastSeq(conversation);
@@ -113,6 +120,7 @@ public final class RoomReads {
         accounts(room.id(), "role = " + OWNER),
         accounts(room.id(), "1"),
         last - index.expired(conversation).seq(),
+        deletedMessages(room.id()),
         new VerifiedMessages(main, index).at(conversation, last).map(Message::sentAt));
   }
 

@@ -48,9 +48,10 @@ public final class ThreadReads {
   /// A summary of a thread's replies.
   ///
   /// @param replies their number, including deleted ones
+  /// @param deleted how many of those are deleted
   /// @param repliers their senders, most recent first
   /// @param lastSeq the seq of the newest reply
-  public record Summary(long replies, List<Long> repliers, long lastSeq) {}
+  public record Summary(long replies, long deleted, List<Long> repliers, long lastSeq) {}
 
   /// The state of a room's thread that decides who is notified of the next reply.
   ///
@@ -155,7 +156,10 @@ public final class ThreadReads {
         ? Optional.empty()
         : Optional.of(
             new Summary(
-                count, latest.stream().map(Message::sender).toList(), latest.getFirst().seq()));
+                count,
+                messageRows.deletedReplies(root.conversation(), root.seq(), REPLIES_COUNTED_MAX),
+                latest.stream().map(Message::sender).toList(),
+                latest.getFirst().seq()));
   }
 
   /// Finds the accounts that replied to the thread most recently, and returns the last reply from

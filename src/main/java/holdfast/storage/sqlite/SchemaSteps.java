@@ -259,6 +259,7 @@ final class SchemaSteps {
           UPDATE room SET keeper = 0, keeper_role = 0 WHERE keeper <> 0 AND EXISTS (
             SELECT 1 FROM room_member m CROSS JOIN account a ON a.id = m.account
             WHERE m.room = room.id AND m.role = 2 AND a.disabled > 0 AND a.password_hash <> '');
+          CREATE INDEX deleted_message ON message_change(low, high, seq) WHERE kind = 1;
           """);
 
   private static final String SEARCH_1 =

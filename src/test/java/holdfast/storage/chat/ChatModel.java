@@ -177,6 +177,7 @@ public final class ChatModel {
             .map(last ->
                 new ThreadReads.Summary(
                     replies.size(),
+                    replies.stream().filter(Message::deleted).count(),
                     replies.stream()
                         .map(Message::sender)
                         .distinct()
