@@ -39,7 +39,7 @@ test('a duplicate event changes nothing', () => {
   assert.deepEqual(apply(once), once);
   assert.deepEqual(once.open.messages.map(({ text, reactions }) => [text, reactions]), [['hi @alice', { '👍': ['bob', 'eve'] }], [null, {}]]);
   assert.deepEqual(once.conversations[0].recentSeqs, [1]);
-  assert.deepEqual(once.open.messages[0].thread, { replies: 1, repliers: ['bob'], lastSeq: 2 });
+  assert.deepEqual(once.open.messages[0].thread, { replies: 1, deleted: 0, repliers: ['bob'], lastSeq: 2 });
 });
 
 test('a reused name starts a new conversation, but a duplicate event does not', () => {
@@ -201,4 +201,14 @@ test('a burst of events notifies subscribers immediately and then once per frame
   await clock.advance(100);
   assert.ok(notifications.length < 10, `${notifications}`);
   assert.equal(texts(alice).length, 101);
+});
+
+test('a guest who has left is told from a later one with the same name', () => {
+  const message = (seq, time) => ['MESSAGE', { conversation: ROOM, seq, sender: 'gil', text: 'hi', time, guest: true }];
+  const events = [message(1, 10), message(2, 30), ['ROOM', { room: ROOM, change: 'left', username: 'gil', gone: true, time: 20 }]];
+  const start = { ...INITIAL, me: 'alice', open: opened(ROOM, 1) };
+  const state = events.reduce((now, [type, event]) => onEvent(now, type, event, true), start);
+  assert.deepEqual(state.open.messages.map(one => [one.sender, one.isGuest]), [['gil~', false], ['gil', true]]);
+  const direct = onEvent({ ...start, open: opened('@gil', 1) }, 'PROFILE', { username: 'gil~3f' }, true);
+  assert.equal(direct.open.movedTo, '@gil~3f');
 });

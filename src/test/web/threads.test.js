@@ -23,7 +23,7 @@ test('a thread has each reply once and follows edits, also when a server dies', 
   assert.deepEqual(inThread(alice), ['question', 'better answer', 'thanks']);
   assert.deepEqual(texts(alice), ['question', 'unrelated']);
   for (const { messages } of [alice.state.open, alice.state.open.thread, bob.state.open]) {
-    assert.deepEqual(messages[0].thread, { replies: 2, repliers: ['alice', 'bob'], lastSeq: 4 });
+    assert.deepEqual(messages[0].thread, { replies: 2, deleted: 0, repliers: ['alice', 'bob'], lastSeq: 4 });
   }
 });
 

@@ -5,15 +5,16 @@ import { resolve } from './page-paths.js';
 
 registerHooks({ resolve });
 globalThis.matchMedia = () => ({ matches: true });
-const { conversationAddress, parseAddress } = await import('../../../main/resources/holdfast/web/ui/address.js');
-const { errorMessage } = await import('../../../main/resources/holdfast/web/core/errors.js');
+const { conversationAddress, inviteCodeIn, parseAddress } = await import('../../../main/resources/holdfast/web/ui/address.js');
+const { errorMessage, signOutReason } = await import('../../../main/resources/holdfast/web/core/errors.js');
+const { groupLabel } = await import('../../../main/resources/holdfast/web/ui/group-label.js');
 const { folded } = await import('../../../main/resources/holdfast/web/ui/folding.js');
-const { excerpt, formatted, isLong, isOnlyEmoji, marked, plain } = await import('../../../main/resources/holdfast/web/ui/text.js');
+const { excerpt, formatted, isLong, isOnlyEmoji, marked, plain, roomNamesIn } = await import('../../../main/resources/holdfast/web/ui/text.js');
 const { searchEmoji, withEmoji } = await import('../../../main/resources/holdfast/web/ui/emoji-data.js');
 await (await import('../../../main/resources/holdfast/web/ui/markdown.js')).loadParser();
 
 const flat = parts => [parts].flat(Infinity);
-const links = (text, notified) => flat(formatted(text, 'cat', notified)).filter(part => part.markup?.startsWith('<a')).map(part => part.values.find(value => /^(#|http|mailto)/.test(value)));
+const links = (text, notified) => flat(formatted(text, 'cat', notified, name => (name === '#town' ? name : null))).filter(part => part.markup?.startsWith('<a')).map(part => part.values.find(value => /^(#|http|mailto)/.test(value)));
 
 // Measures CPU time, which reveals regex backtracking and, unlike wall-clock time, is not affected by other processes.
 const cpuMs = () => process.cpuUsage().user / 1000;
@@ -69,6 +70,31 @@ test('a direction mark ends a link, so that it cannot disguise the address', () 
 
 test('rooms and people become links to their conversations, but not inside of words and code', () => {
   assert.deepEqual(links('@ben. is in #town, mail x@ben.example, `#code`', { notifies: ['ben'] }), ['#/@ben', '#/town', 'mailto:x@ben.example']);
+});
+
+test('only a room that is known becomes a link', () => {
+  assert.deepEqual(links('fixes #12, colour #fff, see #Town.'), ['#/town']);
+  assert.deepEqual(roomNamesIn('see #Town. and *#bold*, not a#b or https://x.example/#c'), ['#town', '#town.', '#bold']);
+  assert.ok(roomNamesIn('_#town_').includes('#town'));
+});
+
+test('an invite code is taken from the link that contains it', () => {
+  for (const typed of [' ab_c.d-1 ', 'https://chat.example:7443/#/join/ab_c.d-1', 'Join us: <http://x/#/join/ab_c.d-1> today'])
+    assert.equal(inviteCodeIn(typed), 'ab_c.d-1');
+});
+
+test('errors name fields and reasons in the words of a user', () => {
+  const message = '`new` must have 8 to 256 characters; it has 3';
+  assert.match(errorMessage({ code: 'BAD_REQUEST', message }), /^The new password must have 8/);
+  assert.doesNotMatch(signOutReason({ message: 'wrong username, password or token' }), /wrong|token/);
+  assert.match(signOutReason({ message: 'this account is disabled' }), /disabled/);
+});
+
+test('a group is named after its other members', () => {
+  const real = name => ({ bob: 'Robert Ray', al1: 'Al One', al2: 'Al Two' })[name] ?? '';
+  assert.equal(groupLabel({ title: 'Ann, Robert, cat', members: ['bob', 'cat', 'dan'] }, real), 'Robert, cat, dan');
+  assert.equal(groupLabel({ title: '', members: ['al1', 'al2'] }, real), 'al1, al2');
+  assert.equal(groupLabel({ title: 'Trip', members: [...'abcdef'] }, real), 'Trip: a, b, c, d, e and others');
 });
 
 test('every legal name has an address and a link', () => {

@@ -225,7 +225,7 @@ final class WebPageAdminIT {
       anna.page().waitForURL(url -> url.endsWith("#/anna-cat-jorg.muller"));
     }
     link(colleague, "Back to the list").tap();
-    link(colleague, "anna, cat, Jörg").tap();
+    link(colleague, "anna, cat").tap();
     colleague.textbox("Message").fill("@ca"); // A member who has never written.
     assertThat(colleague.page().getByRole(AriaRole.OPTION)).hasText("@cat");
     button(colleague, "About #anna-cat-jorg.muller").tap();

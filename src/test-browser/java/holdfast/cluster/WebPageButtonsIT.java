@@ -401,6 +401,8 @@ final class WebPageButtonsIT {
     bob.textbox("Message").waitFor();
     chooseForBob("Ban from the room");
     bob.page().getByText("alice removed you from this room").waitFor();
+    bob.page().getByText("You are banned").waitFor();
+    assertThat(bob.button("Join #town")).hasCount(0);
     click("Unban bob");
     assertThat(alice.button("Unban bob")).hasCount(0);
     bob.button("Join #town").click();

@@ -84,6 +84,7 @@ final class WebPageOutcomesIT {
       onlyARealInvitationIsReportedAndCounted();
       aRestoredRoomIsStillReadOnly();
       aGroupWithAnInvitationIsNotReused();
+      whatAppearsIsInView();
       linksAreCreatedOnceAndOnlyIfTheyWork();
       aFormThatIsSubmittedTwiceActsOnce();
       aRoomIsDeletedByItsName();
@@ -210,6 +211,24 @@ final class WebPageOutcomesIT {
     assertThat(page.locator("header.head")).containsText("dan, ann, bob, cat");
   }
 
+  private void whatAppearsIsInView() {
+    ann.go("");
+    assertThat(page.getByLabel("People").locator(".group-names"))
+        .hasText(new String[] {"bob, cat", "Us: bob, cat, dan"});
+    screenshot("groups");
+    ann.go("-/admin/people");
+    ann.textbox("Name of the new account").fill("fay");
+    ann.button("Create").tap();
+    assertThat(text("It is shown only once.")).isInViewport();
+    screenshot("one-time-password");
+
+    page.setViewportSize(1_000, 300);
+    ann.go("ann-bob-cat");
+    assertThat(page.locator(".sidebar li.current")).isInViewport();
+    screenshot("short-sidebar");
+    page.setViewportSize(360, 640);
+  }
+
   private void linksAreCreatedOnceAndOnlyIfTheyWork() {
     ann.go("-/admin/invitations");
     ann.button("Create a link").dblclick();
@@ -322,6 +341,8 @@ final class WebPageOutcomesIT {
     ann.go("");
     ann.button("Settings of ann").tap();
     ann.button("Delete the account").tap();
+    page.getByLabel("Delete #diary").waitFor();
+    assertThat(ann.button("Delete for good")).isInViewport();
     page.getByLabel("Delete #diary").check();
     ann.textbox("Your password").fill(ChatPage.PASSWORD);
     screenshot("delete-account");

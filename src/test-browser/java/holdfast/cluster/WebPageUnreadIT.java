@@ -372,7 +372,7 @@ final class WebPageUnreadIT {
     ChatPage page = signIn(browsers.phone(), servers, "ria");
     assertThat(page.page()).hasTitle("(2) Holdfast");
     assertThat(page.page().getByLabel("For you").locator(".row-name"))
-        .hasText(new String[] {"Us", "r-invited"});
+        .hasText(new String[] {"Us: ray", "r-invited"});
     assertEquals("", WebPageIT.findings(page.page()), "an invitation");
     page.button("Write to somebody").scrollIntoViewIfNeeded();
     assertThat(page.page().locator(".out-of-view.above"))
@@ -550,7 +550,7 @@ final class WebPageUnreadIT {
         "the choice is stored", () -> tom.ok("PREFERENCES", "{}").toString().contains("mentions"));
     link(page, "#toms").click();
     send(tia, "#pair", "anybody?");
-    link(page, "#pair, Pair, 1 unread").waitFor();
+    link(page, "#pair, Pair: tia, 1 unread").waitFor();
     assertThat(page.page()).hasTitle(Pattern.compile("^#toms"));
   }
 
@@ -601,7 +601,7 @@ final class WebPageUnreadIT {
     link(page, "Mentions and replies").click();
     reply(don, "#trio", 1, "no, at six");
     reply(dee, "#trio", 1, "six it is");
-    link(page, "#trio, Trio, 2 unread").waitFor();
+    link(page, "#trio, Trio: dee, don, 2 unread").waitFor();
     Locator cards = page.page().locator(".mentions .card");
     assertThat(cards).containsText(new String[] {"2 new"});
     assertThat(cards).hasCount(1);

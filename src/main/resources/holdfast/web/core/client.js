@@ -3,8 +3,9 @@ import { Alerts } from './alerts.js';
 import { Attachments } from './attachments.js';
 import { Connector } from './connector.js';
 import { browserEnvironment } from './environment.js';
-import { errorMessage } from './errors.js';
+import { errorMessage, signOutReason } from './errors.js';
 import { Files } from './files.js';
+import { FollowUps } from './follow-ups.js';
 import { Mentions } from './mentions.js';
 import { fromServer, isInMainView } from './messages.js';
 import { Profiles } from './profiles.js';
@@ -68,6 +69,7 @@ class Client {
   #room;
   #profiles;
   #position;
+  #followUps;
   #typedAt = -Infinity;
   #noticeId = 0;
 
@@ -133,6 +135,7 @@ class Client {
     this.#alerts = new Alerts(env, this.#store);
     this.#room = new Room(this.#store, this.#timers, read);
     this.#profiles = new Profiles(env, this.#store, this.#sync);
+    this.#followUps = new FollowUps({ store: this.#store, timers: this.#timers, profiles: this.#profiles, read });
     this.#connector = new Connector(env, this.#servers, this.#session, {
       onRejected: why => this.#showRejection(`The server rejected this page: ${why}. Contact the server operator.`),
       onSearching: () => this.#showConnection('connecting'),
@@ -328,6 +331,7 @@ class Client {
     this.#timers.clear();
     this.#sync.clear();
     this.#profiles.clear();
+    this.#followUps.clear();
     this.#mentions.clear();
     this.#alerts.clear();
     this.#hasLoggedIn = false;
@@ -348,7 +352,7 @@ class Client {
   #renewLogin(token, error) {
     this.#session.read();
     if (this.#session.token === token) {
-      const text = this.#session.isGuest ? 'Your guest session has ended.' : `You were signed out: ${error.message}`;
+      const text = this.#session.isGuest ? 'Your guest session has ended.' : signOutReason(error);
       if (this.#session.isGuest) this.#unsent.discardDrafts(); // Another user can take a guest's name.
       this.#session.end(true);
       this.#endAccount({ id: ++this.#noticeId, kind: 'info', text });
@@ -466,7 +470,7 @@ class Client {
       this.#showPrimary(event.primary != null);
       return this.#showConnection(this.state.connection.status, this.state.connection.server, event.solo === true);
     }
-    if (type === 'PROFILE') return this.#profiles.refresh([event.username]);
+    this.#followUps.onEvent(type, event);
     // An unconfirmed change is newer than the value in the event.
     if (type === 'PREFERENCE' && this.#preferenceWrites.has(event.name)) return;
     if (type === 'MESSAGE' && event.sender === this.state.me)

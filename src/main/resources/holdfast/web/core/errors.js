@@ -7,7 +7,14 @@
 
 import MESSAGES from './errors.json' with { type: 'json' };
 
-const NAMES = { seq: 'number', username: 'name' };
+const NAMES = {
+  seq: 'number',
+  username: 'name',
+  new: 'new password',
+  old: 'current password',
+  to: 'recipient',
+  face: 'picture',
+};
 const PROTOCOL_WORD = /[A-Z]{4}|request_id|_ms\b|\btoken\b|\bseqs?\b/;
 
 const duration = ms =>
@@ -30,3 +37,11 @@ export function errorMessage(error) {
   );
   return text[0].toUpperCase() + text.slice(1).replace(/\.?$/, '.');
 }
+
+/**
+ * Returns the sentence for a session that the servers have rejected. The user has typed nothing that could be wrong.
+ *
+ * @param {{ message?: string }} error
+ */
+export const signOutReason = ({ message }) =>
+  message && !PROTOCOL_WORD.test(message) ? `You were signed out: ${message}.` : 'You were signed out. Sign in again.';

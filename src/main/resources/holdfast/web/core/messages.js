@@ -29,9 +29,14 @@ export function fromServer(message) {
     replyTo: message.reply_to ?? null,
     root: message.root ?? null,
     isBroadcast: message.broadcast === true,
-    /** @type {{ replies: number, repliers: string[], lastSeq: number }} Set on a thread's root. Latest replier first. */
+    /** @type {{ replies: number, deleted: number, repliers: string[], lastSeq: number }} Set on a root. Latest replier first. */
     thread: message.thread
-      ? { replies: message.thread.replies, repliers: message.thread.repliers, lastSeq: message.thread.last_seq }
+      ? {
+          replies: message.thread.replies,
+          deleted: message.thread.deleted ?? 0,
+          repliers: message.thread.repliers,
+          lastSeq: message.thread.last_seq,
+        }
       : null,
     /** @type {string[]} */
     notifies: message.notifies ?? [],
@@ -87,7 +92,7 @@ export function withReplyCounted(messages, { root, seq, sender }) {
     if (seq <= thread?.lastSeq) return {};
     const others = thread?.repliers.filter(name => name !== sender) ?? [];
     const repliers = [sender, ...others].slice(0, REPLIERS_MAX);
-    return { thread: { replies: (thread?.replies ?? 0) + 1, repliers, lastSeq: seq } };
+    return { thread: { replies: (thread?.replies ?? 0) + 1, deleted: thread?.deleted ?? 0, repliers, lastSeq: seq } };
   });
 }
 

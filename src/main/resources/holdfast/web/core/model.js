@@ -48,8 +48,9 @@ export const INITIAL = {
   isReplaying: false,
   /** @type {string[]} */
   invitedTo: [],
-  // The titles of rooms that are not in `conversations`, by room name. The value is '' if a room has no title.
-  /** @type {Record<string, string>} */
+  // The titles of rooms that are not in `conversations`, by room name. The value is '' if a room has no title, and
+  // null if the user can see no such room.
+  /** @type {Record<string, string | null>} */
   titles: {},
   /** @type {Record<string, Unsent[]>} Each conversation's drafts and unconfirmed changes, oldest first. */
   unsent: {},
@@ -70,7 +71,7 @@ export const INITIAL = {
   /** @type {Record<string, number>} */
   lastSeen: {},
   // By username. `avatar` is a data URL.
-  /** @type {Record<string, { name?: string, avatarId?: string, avatar?: string }>} */
+  /** @type {Record<string, { name?: string, avatarId?: string, avatar?: string, isDeleted?: boolean }>} */
   profiles: {},
   /** @type {{ text: string, time: number }[]} */
   announcements: [],
@@ -95,6 +96,8 @@ export function opened(name, visit) {
     visit,
     status: 'loading',
     error: null,
+    /** @type {string} The conversation's new name, once the other user, a guest, has left. */
+    movedTo: null,
     /** @type {Message[]} */
     messages: [],
     // The highest seq that retention has deleted, or 0.
@@ -183,6 +186,8 @@ export function fromConversation(item) {
     peerReadSeq: item.peer_read_seq ?? null,
     isPrivate: item.private === true,
     isGroup: item.group === true,
+    /** @type {string[]} Some of a group's other members. */
+    members: item.members ?? [],
     title: item.title ?? '',
     posting: item.posting ?? 'members',
   };

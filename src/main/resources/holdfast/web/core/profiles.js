@@ -9,7 +9,7 @@ const BATCH_DELAY_MS = 20;
 // Matches usernames. Webhooks and former guests do not match, and have no profile.
 const ACCOUNT = /^[a-z0-9][a-z0-9_.-]{0,31}$/;
 
-// Loads the real names and avatars of the accounts on screen.
+// Loads the real names and avatars of the accounts on screen, and learns which of them are deleted.
 export class Profiles {
   #store;
   #env;
@@ -69,10 +69,18 @@ export class Profiles {
       const found = response.profiles.map(({ username, name, face_id: avatarId, face, kind }) => {
         const known = own(profiles, username);
         const kept = known?.avatarId === avatarId ? known?.avatar : undefined;
-        return [username, { name, avatarId, avatar: face ? `data:image/jpeg;base64,${face}` : kept, ...(kind && { kind }) }];
+        return [
+          username,
+          { name, avatarId, avatar: face ? `data:image/jpeg;base64,${face}` : kept, ...(kind && { kind }) },
+        ];
       });
       usernames.forEach(name => delete profiles[name]);
-      this.#store.change({ profiles: { ...profiles, ...Object.fromEntries(found) } });
+      Object.assign(profiles, Object.fromEntries(found));
+      response.deleted?.forEach(name => (profiles[name] = { ...own(profiles, name), isDeleted: true }));
+      this.#store.change({
+        profiles,
+        isAdministrator: response.administrator ?? this.#store.state.isAdministrator,
+      });
     }
   }
 }

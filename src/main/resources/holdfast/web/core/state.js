@@ -184,7 +184,9 @@ export function onEvent(state, type, event, isWatched) {
     case 'PREFERENCE':
       return withPreference(state, event.name, event.value);
     case 'ROOM':
-      return onRoom(state, event);
+      return onRoom(event.gone ? onGuestGone(state, event) : state, event);
+    case 'PROFILE':
+      return onProfile(state, event.username);
     case 'ANNOUNCEMENT':
       return announced(state, [event]);
     case 'PRESENCE':
@@ -301,10 +303,10 @@ function onEdited(state, { conversation, seq, text, edited }) {
 }
 
 /** @param {State} state */
-function onDeleted(state, { conversation, seqs }) {
-  const gone = { text: null, deleted: true, reactions: {}, files: [] };
+function onDeleted(state, { conversation, seqs, hidden }) {
+  const gone = { text: null, edited: null, deleted: true, reactions: {}, files: [] };
   const next = inAllMessages(state, conversation, messages =>
-    messages.map(message => (seqs.includes(message.seq) ? { ...message, ...gone } : message)),
+    messages.flatMap(message => (!seqs.includes(message.seq) ? [message] : hidden ? [] : [{ ...message, ...gone }])),
   );
   return changeConversation(next, conversation, each => ({
     ...each,
@@ -329,6 +331,35 @@ function onExpired(state, { conversation, seq }) {
     last: isGone(each.last) ? null : each.last,
   }));
 }
+
+// Marks the messages of a guest who has left. Later ones are from another guest with that name.
+/** @param {State} state */
+function onGuestGone(state, { room, username, time = Infinity }) {
+  const isLeftBehind = one => one.isGuest && one.sender === username && one.time <= time;
+  return inAllMessages(state, room, messages =>
+    messages.map(one => (isLeftBehind(one) ? { ...one, sender: `${username}~`, isGuest: false } : one)),
+  );
+}
+
+// PROFILE is never about a guest. So its account has chosen a password, or it is a former guest (anna~3f).
+/** @param {State} state @returns {State} */
+function onProfile(state, username) {
+  const [name, suffix] = username.split('~');
+  if (suffix) {
+    const next = withoutConversations(state, each => each === `@${name}`);
+    return changeLoaded(next, `@${name}`, open => ({ ...open, movedTo: `@${username}` }));
+  }
+  const isOutdated = one => one.isGuest && one.sender === username;
+  const update = messages => messages.map(one => (isOutdated(one) ? { ...one, isGuest: false } : one));
+  return [state.open, ...state.kept]
+    .filter(loaded => loaded?.messages.some(isOutdated) || loaded?.thread?.messages.some(isOutdated))
+    .reduce((now, loaded) => inAllMessages(now, loaded.name, update), state);
+}
+
+// Returns whether a conversation is with an account that was deleted, and so can only be read.
+/** @param {State} state */
+export const isWithDeleted = (state, name) =>
+  name.startsWith('@') && (name.includes('~') || state.profiles[name.slice(1)]?.isDeleted === true);
 
 /** @param {State} before @returns {State} */
 function onRoom(before, event) {

@@ -231,10 +231,10 @@ export class Sync {
 
   // Loads a room's title. If that fails, the UI keeps showing the room's name.
   loadTitle(name) {
-    return this.read('ROOMS', { pattern: name, limit: 1 }, (state, { rooms: [room] }) => ({
-      ...state,
-      titles: { ...state.titles, [name]: room?.title ?? '' },
-    })).catch(() => {});
+    return this.read('ROOMS', { pattern: name, limit: 1 }, (state, { rooms: [room] }) => {
+      const title = room ? (room.title ?? '') : null;
+      return state.titles[name] === title ? state : { ...state, titles: { ...state.titles, [name]: title } };
+    }).catch(() => {});
   }
 
   async #announceInvitation({ by, room }) {
@@ -291,10 +291,13 @@ export class Sync {
     const { state } = this.#store;
     const known = conversationOf(state, event.conversation);
     if (type === 'MESSAGE') return !known || isNameReused(known, event);
-    if (type === 'MESSAGE_DELETED') return unreadOf(state, event.conversation).isTruncated;
+    if (type === 'MESSAGE_DELETED')
+      return unreadOf(state, event.conversation).isTruncated || (event.hidden && event.seqs.includes(known?.last?.seq));
+    if (type === 'PROFILE') return event.username.includes('~');
     if (type === 'PREFERENCE')
       return needsUnreadReload(state, withPreference(state, event.name, event.value).preferences);
-    return type === 'ROOM' && event.username === me && MEMBER_CHANGES.has(event.change);
+    if (type !== 'ROOM' || !MEMBER_CHANGES.has(event.change)) return false;
+    return event.username === me || (event.change !== 'invited' && conversationOf(state, event.room)?.isGroup);
   }
 
   #onTyping({ conversation, username }) {

@@ -7,10 +7,11 @@ import { html, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isMuted, isRoom, title, useChat, wantsAll } from './client.js';
 import { beginNavigation, conversationAddress, go, WIDE, searchAddress } from './address.js';
 import { askToConfirm, avoidLastTap, singleClick } from './confirm.js';
-import { askToDeleteRoom } from './delete-room.js';
+import { askToDeleteRoom, countMessages } from './delete-room.js';
 import { attempt } from './message.js';
 import { Bans, Invite, Members } from './members.js';
-import { Panel, useRequest } from './panel.js';
+import { Panel } from './panel.js';
+import { useUser } from './person.js';
 import { TITLE_MAX } from './rooms.js';
 import { relativeTime } from './time.js';
 import { Webhooks } from './webhooks.js';
@@ -72,12 +73,12 @@ function Leave({ name, question }) {
 }
 
 /** @param {{ open: Open }} props */
-function DeleteOwnRoom({ open: { name, expired } }) {
+function DeleteOwnRoom({ open: { name } }) {
   const run = async () => {
-    if (await askToDeleteRoom(name, conversationOf(client.state, name).lastSeq - expired))
-      attempt(exit(name, () => client.request('DELETE_ROOM', { room: name }, { write: true })));
+    if (await askToDeleteRoom(name, await countMessages(name)))
+      await exit(name, () => client.request('DELETE_ROOM', { room: name }, { write: true }));
   };
-  return html`<button type="button" class="button danger" onClick=${run}>Delete the room</button>`;
+  return html`<button type="button" class="button danger" onClick=${() => attempt(run())}>Delete the room</button>`;
 }
 
 function Topic({ name, room }) {
@@ -196,7 +197,7 @@ function AboutPerson({ name }) {
   const ignored = useChat(state => state.preferences.ignore ?? '')
     .split(' ')
     .filter(Boolean);
-  const [found, , reload] = useRequest('USERS', { pattern: person, limit: 1 });
+  const [found, , reload] = useUser(person);
   const user = found?.users[0];
   if (person === me) return html`<${Mute} name=${name} /><p class="hint">This conversation is for your own notes.</p>`;
   const ignore = on => attempt(client.ignore(person, on));

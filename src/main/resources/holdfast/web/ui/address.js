@@ -16,6 +16,9 @@ const tabStorage = new Storage(() => sessionStorage);
 /** @type {Map<string, { seq: number, offset: number }>} The reader's place in each recent history entry. */
 const places = new Map();
 
+/** Returns the invite code in typed text, which may be the code itself or a link that contains it. */
+export const inviteCodeIn = text => /#\/join\/([\w.-]+)/.exec(text)?.[1] ?? text.trim();
+
 /** Returns { page: 'list' | 'conversation' | 'join' | 'claim' | 'ticket' | 'search' | 'mentions' | 'admin', … }. */
 export function parseAddress(hash) {
   const [first = '', second = '', root = '', reply = ''] = hash

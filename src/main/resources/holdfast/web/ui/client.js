@@ -90,9 +90,6 @@ export const senderName = name => name.replace(/~.*/, '');
 export const title = name =>
   isRoom(name) ? roomLabel(client.state, name) : name.slice(1).replace(/~.*/, ' (has left)');
 
-/** Returns a room's `title`, or null if the user is not a member. */
-export const ownRoomTitle = name => (conversationOf(client.state, name) ? title(name) : null);
-
 /** Returns `title(name)`, and loads the title of a room that is not among the conversations. */
 export function useTitle(name) {
   const isMissing = useChat(

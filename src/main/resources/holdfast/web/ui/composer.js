@@ -3,11 +3,11 @@
 /** @import { Message } from '../core/messages.js' */
 /** @import { Unsent } from '../core/unsent.js' */
 import { fromUnsent, isInMainView } from '../core/messages.js';
-import { belongsTo, conversationOf } from '../core/state.js';
+import { belongsTo } from '../core/state.js';
 import { firstUnreadSeq } from '../core/unread.js';
 import { editOf, isDraft, unsentIn } from '../core/unsent.js';
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
-import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
+import { client, isRoom, senderName, title, useChat } from './client.js';
 import { Completion, complete } from './completion.js';
 import { askToConfirm } from './confirm.js';
 import { EmojiPicker } from './emoji.js';
@@ -16,6 +16,7 @@ import { askToReveal, AttachButton, Tray, useAttached } from './files.js';
 import { closePopup, openPopup, toast } from './layers.js';
 import { autoResize, isSendKey, useOriginal } from './message.js';
 import { Icon, IconButton } from './parts.js';
+import { whyClosed } from './posting.js';
 import { plain } from './text.js';
 import { insertText } from './typing.js';
 import { UnsentStrip } from './unsent.js';
@@ -108,13 +109,8 @@ export function useWriting(messages, name, root = null) {
  */
 export function Composer({ writing, typing = [], openRoot, hasList = true }) {
   const { name, root, messages, editing, actions } = writing;
-  const posting = useChat(state => conversationOf(state, name)?.posting);
-  // The box is shown until the role is known, or a moderator's first words would be lost.
-  const mayModerate = useChat(({ open }) => open?.name !== name || !open.room || canModerate(open.room));
   const isBehind = useChat(state => !root && name in state.unsent && firstUnreadSeq(state, name) !== null);
-  const closed =
-    (posting === 'nobody' && 'This room is archived. You can still read and search it.') ||
-    (posting === 'moderators' && !mayModerate && 'Only moderators can post here. You can react.');
+  const closed = useChat(state => whyClosed(state, name));
   const isElsewhere = record => {
     const { key, type, stage, payload } = record;
     if (root ? record.root !== root : record.root === openRoot) return true;

@@ -2,7 +2,7 @@
 
 import { conversationOf } from '../core/state.js';
 import { unreadOf } from '../core/unread.js';
-import { html, useEffect, useLayoutEffect } from '/lib/preact.js';
+import { html, useEffect, useLayoutEffect, useState } from '/lib/preact.js';
 import { client, isRoom, errorMessage, title, useChat } from './client.js';
 import { beginNavigation, conversationAddress, go, hidesConversation, messageAddress, WIDE } from './address.js';
 import { Composer, useWriting } from './composer.js';
@@ -11,6 +11,7 @@ import { Head } from './header.js';
 import { toast } from './layers.js';
 import { Log } from './log.js';
 import { attempt } from './message.js';
+import { openRooms } from './open.js';
 import { count } from './parts.js';
 import { Pins } from './pins.js';
 import { ConnectionStatus } from './status.js';
@@ -39,6 +40,9 @@ export function Conversation({ name, address }) {
   useEffect(() => {
     if (access) reopen(name);
   }, [access]);
+
+  const movedTo = open?.movedTo;
+  useEffect(() => void (movedTo && go(conversationAddress(movedTo), { replace: true })), [movedTo]);
 
   return html`
     <main class="conversation ${hasThread ? 'with-thread' : ''}">
@@ -73,20 +77,58 @@ function reopen(name) {
   if (open?.name === name && open.status === 'rejected') client.open(name);
 }
 
+const ENTRY_CHECK_MS = 5_000; // No event tells a non-member that a ban has ended.
+const ENTRY_HINTS = {
+  open: 'Join it to read and send messages.',
+  banned: 'You are banned from it. Only a moderator can change that.',
+  private: 'It is private, so you need an invitation from a moderator.',
+};
+
+/** Returns a key of ENTRY_HINTS for a room that the user is not in, or null while that is unknown. */
+function useEntry(name, error, isInvited) {
+  const [entry, setEntry] = useState(null);
+  useEffect(() => {
+    if (error?.code !== 'NOT_A_MEMBER' || isInvited) return;
+    let isCurrent = true;
+    let timer;
+    const check = async () => {
+      const found = await entryTo(name);
+      if (!isCurrent) return;
+      setEntry(found);
+      if (found !== 'open') timer = setTimeout(check, ENTRY_CHECK_MS);
+    };
+    check();
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
+  }, [error, isInvited]);
+  return isInvited ? 'open' : entry;
+}
+
+/** ROOMS lists a private room only if the user can join it. MEMBERS of a public room rejects only banned users. */
+async function entryTo(room) {
+  try {
+    const { rooms } = await client.request('ROOMS', { pattern: room, limit: 1 });
+    if (rooms.length === 0) return 'private';
+    if (!rooms[0].private) await client.request('MEMBERS', { room, limit: 1 });
+    return 'open';
+  } catch ({ code }) {
+    return code === 'NOT_A_MEMBER' ? 'banned' : 'open';
+  }
+}
+
 /** Explains why a conversation cannot be shown, and what the user can do. */
 function Rejected({ name, error }) {
   const isInvited = useChat(state => unreadOf(state, name).isInvited);
   const shown = useChat(() => title(name));
+  const entry = useEntry(name, error, isInvited);
   const act = run => async () => {
     try {
       await run();
       reopen(name);
     } catch (failure) {
-      toast(
-        ['FORBIDDEN', 'ROOM_EXISTS'].includes(failure.code)
-          ? `${name} is private. Ask a moderator to invite you.`
-          : errorMessage(failure),
-      );
+      toast(errorMessage(failure));
     }
   };
   const decline = () => {
@@ -97,13 +139,13 @@ function Rejected({ name, error }) {
   };
   if (error?.code === 'NOT_A_MEMBER' && isRoom(name)) {
     return html`<div class="empty"><h2>${isInvited ? `You are invited to ${shown}` : errorMessage(error).slice(0, -1).replace(name, () => shown)}</h2>
-      <p>Join it to read and send messages.</p>
-      <button type="button" class="button primary wraps" onClick=${act(() => client.joinRoom(name))}>Join ${shown}</button>
+      <p>${ENTRY_HINTS[entry]}</p>
+      ${entry === 'open' && html`<button type="button" class="button primary wraps" onClick=${act(() => client.joinRoom(name))}>Join ${shown}</button>`}
       ${isInvited && html`<button type="button" class="button" onClick=${decline}>No, thanks</button>`}</div>`;
   }
   if (error?.code === 'NO_SUCH_ROOM') {
-    return html`<div class="empty"><h2>There is no room ${name}</h2><p>It was deleted, never existed, or is private. If the name is free, you can create it.</p>
-      <button type="button" class="button primary wraps" onClick=${act(() => client.createRoom(name, {}))}>Create ${name}</button>
+    return html`<div class="empty"><h2>There is no room ${name}</h2><p>It was deleted, never existed, or is private.</p>
+      <button type="button" class="button" onClick=${openRooms}>Show all rooms</button>
       ${isInvited && html`<button type="button" class="button" onClick=${decline}>No, thanks</button>`}</div>`;
   }
   return html`<div class="empty"><h2>${error?.code === 'NO_SUCH_USER' ? `Nobody is named ${title(name)}` :

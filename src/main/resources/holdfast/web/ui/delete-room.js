@@ -43,17 +43,27 @@ function Question({ name, messages, resolve }) {
     </form>`;
 }
 
+/**
+ * Resolves to the number of messages in a room that the user owns, without deleted ones.
+ *
+ * @param {string} room
+ */
+export async function countMessages(room) {
+  const [{ rooms }, { expired = 0 }] = await Promise.all([
+    client.request('ROOMS', { pattern: room, limit: 1 }),
+    client.request('HISTORY', { conversation: room, limit: 1 }),
+  ]);
+  return Math.max(0, (conversationOf(client.state, room)?.lastSeq ?? 0) - expired - (rooms[0]?.deleted_messages ?? 0));
+}
+
 /** Resolves to the rooms with messages that the user owns and is alone in. */
 async function solitaryRooms() {
   const found = [];
   for (const { room, member, members } of await loadRooms(null, Infinity)) {
     const lastSeq = conversationOf(client.state, room)?.lastSeq;
     if (!member || members > 1 || !lastSeq) continue;
-    const [own, { expired = 0 }] = await Promise.all([
-      client.request('MEMBERS', { room, limit: 1 }),
-      client.request('HISTORY', { conversation: room, limit: 1 }),
-    ]);
-    if (own.members[0]?.role === 'owner') found.push({ room, messages: lastSeq - expired });
+    const [own, messages] = await Promise.all([client.request('MEMBERS', { room, limit: 1 }), countMessages(room)]);
+    if (own.members[0]?.role === 'owner') found.push({ room, messages });
   }
   return found;
 }

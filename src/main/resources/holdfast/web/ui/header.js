@@ -2,7 +2,7 @@
 
 /** @import { Open } from '../core/model.js' */
 import { own } from '../core/messages.js';
-import { conversationOf } from '../core/state.js';
+import { conversationOf, isWithDeleted } from '../core/state.js';
 import { isFavourite } from '../core/unread.js';
 import { html } from '/lib/preact.js';
 import { client, isRoom, title, useChat, useTitle } from './client.js';
@@ -38,8 +38,16 @@ export function Head({ name, open, panel }) {
   const online = useChat(state => (person ? (own(state.presence, person) ?? false) : undefined));
   const lastSeen = useChat(state => (person ? own(state.lastSeen, person) : undefined));
   const me = useChat(state => state.me);
-  const presence =
-    person === me ? 'Notes to yourself' : online ? 'Online' : lastSeen ? `Last seen ${relativeTime(lastSeen)}` : '';
+  const isDeleted = useChat(state => isWithDeleted(state, name));
+  const presence = isDeleted
+    ? ''
+    : person === me
+      ? 'Notes to yourself'
+      : online
+        ? 'Online'
+        : lastSeen
+          ? `Last seen ${relativeTime(lastSeen)}`
+          : '';
   const room = open?.room;
   const isListed = useChat(state => conversationOf(state, name) !== undefined);
   const isGroup = useChat(state => conversationOf(state, name)?.isGroup);

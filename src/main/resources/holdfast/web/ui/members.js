@@ -5,6 +5,7 @@ import { nameBefore } from '../core/room.js';
 import { html, useEffect, useMemo, useState } from '/lib/preact.js';
 import { client, realName, errorMessage, useChat } from './client.js';
 import { conversationAddress, go } from './address.js';
+import { keepInView } from './in-view.js';
 import { isLocalOnly, joinLink } from './links.js';
 import { openMenu, toast } from './layers.js';
 import { LongList } from './long-list.js';
@@ -163,7 +164,7 @@ function InviteLinks({ name, memberCount }) {
   return html`
     <div class="invite-link">
       ${link ? html`
-        <label class="field"><span class="label">Invitation link</span>
+        <label class="field" ref=${keepInView}><span class="label">Invitation link</span>
           <span class="with-button"><input class="input" readonly value=${link} onFocus=${event => event.target.select()} /><button
             type="button" class="button" onClick=${copy}>Copy</button></span>
           <span class="hint">It is shown only once. Anyone who has it can ${admits && 'create an account and '}join the room.</span>

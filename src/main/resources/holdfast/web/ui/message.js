@@ -3,6 +3,7 @@
 /** @import { Message as MessageData } from '../core/messages.js' */
 import { namesOf } from '../core/files.js';
 import { isFor, own } from '../core/messages.js';
+import { conversationOf, isWithDeleted } from '../core/state.js';
 import { isIgnored, unreadReplies } from '../core/unread.js';
 import { editOf, isPending, unsentIn } from '../core/unsent.js';
 import { Component, h, html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
@@ -10,12 +11,12 @@ import {
   canModerate,
   client,
   isRoom,
-  ownRoomTitle,
   senderName,
   errorMessage,
   title,
   useChat,
   useCopies,
+  useProfile,
 } from './client.js';
 import { conversationAddress, go, messageAddress, threadAddress } from './address.js';
 import { askToConfirm, singleClick } from './confirm.js';
@@ -27,6 +28,8 @@ import { closeDialog, closePopup, isPopupOpen, openMenu, openPopup, toast } from
 import { hasBlocks, useParser } from './markdown.js';
 import { Avatar, count, Icon, IconButton } from './parts.js';
 import { NameButton, showPerson } from './person.js';
+import { whyClosed } from './posting.js';
+import { linkLabel, useRoomLinks } from './room-links.js';
 import { action, formatted, isLong, isOnlyEmoji, plain } from './text.js';
 import { clock, full } from './time.js';
 import { Unreached } from './unreached.js';
@@ -100,6 +103,7 @@ function MessageRow({
   const shown = isSaving ? { ...message, text: edit.payload.text, status: 'saving' } : message;
   const { seq, sender, text, time, edited, status } = shown;
   const own = sender === me;
+  const links = useRoomLinks(text);
   // The actions of an open menu have the text that the message had when it opened.
   useLayoutEffect(() => void (hasPopup && closePopup()), [message.text]);
   const isFolded = !isUnfolded && !isTarget && !isEditing && text !== null && isLong(text, innerWidth);
@@ -137,11 +141,11 @@ function MessageRow({
       <div class="message-body" onClick=${unfoldForLink} onAuxClick=${unfoldForLink}>
         ${!grouped && html`
           <p class="message-head"><span class="sender"><${NameButton} of=${sender} /></span>
-            ${senderNote(message)} <time title=${full(time)}>${clock(time)}</time></p>`}
+            <${SenderNote} message=${message} /> <time title=${full(time)}>${clock(time)}</time></p>`}
         ${message.replyTo && message.replyTo !== root && html`<${Quote} conversation=${conversation} reply=${message} original=${original} />`}
         ${isEditing ? html`<${EditBox} conversation=${conversation} message=${shown} actions=${actions} />`
           : text === null ? html`<p class="text deleted">${isFromIgnored ? 'This message is hidden because you ignore its sender' : 'This message was deleted'}</p>`
-          : text !== namesOf(message.files) && html`<${Text} key=${`${status} ${edited} ${hasParser && hasBlocks(text)} ${message.notifies} ${message.notifiesAll} ${text}`} message=${shown} me=${me} />`}
+          : text !== namesOf(message.files) && html`<${Text} key=${`${status} ${edited} ${hasParser && hasBlocks(text)} ${message.notifies} ${message.notifiesAll} ${links} ${text}`} message=${shown} me=${me} />`}
         ${isFolded && html`<button type="button" class="link-button unfold" onClick=${() => setUnfolded(true)}>Show all</button>`}
         ${message.files.length > 0 && html`<${Attachments} conversation=${conversation} message=${message} />`}
         <${Reactions} conversation=${conversation} message=${message} me=${me} />
@@ -152,7 +156,7 @@ function MessageRow({
         ${isRead && html`<p class="read-mark"><${Icon} name="check" size=${12} />Read</p>`}
         ${root && message.isBroadcast && text !== null && html`<p class="read-mark">Also sent to the room</p>`}
       </div>
-      ${message.thread && !root && html`<${Replies} conversation=${conversation} message=${message} />`}
+      ${hasReplies(message) && !root && html`<${Replies} conversation=${conversation} message=${message} />`}
       ${(isUnderMouse || hasFocus || hasPopup) && !isEditing && seq && text !== null && html`
         <div class="toolbar-track"><${Toolbar} message=${message} conversation=${conversation} role=${role} own=${own} me=${me}
           actions=${actions} inThread=${Boolean(root)} onPopup=${setPopup} /></div>`}
@@ -170,13 +174,14 @@ function isCutOff(link) {
 }
 
 /**
- * Returns a note about the sender, such as "guest". The name of a former guest (anna~3f) may now belong to another
+ * A note about the sender, such as "guest". The name of a former guest (anna~3f) may now belong to another
  * user.
  *
- * @param {MessageData} message
+ * @param {{ message: MessageData }} props
  */
-function senderNote({ sender, senderDeleted, isGuest }) {
-  const what = isGuest ? 'guest' : sender.includes('~') ? 'guest, has left' : senderDeleted ? 'account deleted' : null;
+function SenderNote({ message: { sender, senderDeleted, isGuest } }) {
+  const { isDeleted = senderDeleted } = useProfile(sender);
+  const what = isGuest ? 'guest' : sender.includes('~') ? 'guest, has left' : isDeleted ? 'account deleted' : null;
   return what && html` <small>${what}</small>`;
 }
 
@@ -203,7 +208,7 @@ class Text extends Component {
     const actionText = action(text);
     return html`
       <div class="text ${isOnlyEmoji(text) ? 'only-emoji' : ''} ${actionText ? 'action' : ''}" dir="auto" translate="yes">
-        ${actionText ? [html`<bdi>${senderName(sender)}</bdi> `, formatted(actionText, me, message, ownRoomTitle)] : formatted(text, me, message, ownRoomTitle)}
+        ${actionText ? [html`<bdi>${senderName(sender)}</bdi> `, formatted(actionText, me, message, linkLabel)] : formatted(text, me, message, linkLabel)}
         ${edited && html` <small class="edited" title="Edited: ${full(edited)}">edited</small>`}
         ${status === 'sending' && files.length === 0 && html` <small class="waiting">waiting to be sent <button type="button" class="link-button"
           onClick=${singleClick(() => client.discard(key))}>Discard</button></small>`}
@@ -244,6 +249,11 @@ function Toolbar({ message, conversation, role, own, me, actions, inThread, onPo
   const link = linkTo(messageAddress(conversation, message));
   const copy = what => attempt(navigator.clipboard.writeText(what));
   const moderates = isRoom(conversation) && canModerate({ role });
+  const isFrozen = useChat(
+    state => isWithDeleted(state, conversation) || conversationOf(state, conversation)?.posting === 'nobody',
+  );
+  const mayPost = useChat(state => !whyClosed(state, conversation));
+  const opensThread = !inThread && isRoom(conversation);
   const openThread = () => go(threadAddress(conversation, message.root ?? seq));
   const more = event =>
     openMenu(
@@ -299,12 +309,12 @@ function Toolbar({ message, conversation, role, own, me, actions, inThread, onPo
     });
   return html`
     <div class="toolbar" role="toolbar" aria-label="Message">
-      ${QUICK.map(emoji => html`<button key=${emoji} type="button" class="icon-button quick" aria-label="React with ${emoji}"
+      ${!isFrozen && QUICK.map(emoji => html`<button key=${emoji} type="button" class="icon-button quick" aria-label="React with ${emoji}"
         onClick=${() => react(emoji)}>${emoji}</button>`)}
-      <${IconButton} icon="smile" label="React" onClick=${pick} />
-      ${!inThread && !isRoom(conversation) && html`<${IconButton} icon="thread" label="Reply in thread" onClick=${openThread} />`}
-      <${IconButton} icon="reply" label="Reply" onClick=${!inThread && isRoom(conversation) ? openThread : () => actions.reply(message)} />
-      ${own && html`<${IconButton} icon="edit" label="Edit" onClick=${() => actions.edit(message)} />`}
+      ${!isFrozen && html`<${IconButton} icon="smile" label="React" onClick=${pick} />`}
+      ${mayPost && !inThread && !isRoom(conversation) && html`<${IconButton} icon="thread" label="Reply in thread" onClick=${openThread} />`}
+      ${mayPost && html`<${IconButton} icon="reply" label="Reply" onClick=${opensThread ? openThread : () => actions.reply(message)} />`}
+      ${mayPost && own && html`<${IconButton} icon="edit" label="Edit" onClick=${() => actions.edit(message)} />`}
       <${IconButton} icon="more" label="More" aria-haspopup="menu" onClick=${more} />
     </div>`;
 }
@@ -312,8 +322,14 @@ function Toolbar({ message, conversation, role, own, me, actions, inThread, onPo
 const REPLIERS_SHOWN = 3;
 const REPLIES_COUNTED_MAX = 1_000; // Servers stop counting at this number.
 
-export const replyCount = ({ replies }) =>
-  replies >= REPLIES_COUNTED_MAX ? `${REPLIES_COUNTED_MAX}+ replies` : count(replies, 'reply', 'replies');
+/** @param {MessageData} message */
+const hasReplies = ({ thread }) =>
+  Boolean(thread) && (thread.replies > thread.deleted || thread.replies >= REPLIES_COUNTED_MAX);
+
+export const replyCount = ({ replies, deleted }) =>
+  replies >= REPLIES_COUNTED_MAX
+    ? `${REPLIES_COUNTED_MAX - deleted}+ replies`
+    : count(replies - deleted, 'reply', 'replies');
 
 /**
  * The link from a thread's first message to its replies, or to the first unread one.

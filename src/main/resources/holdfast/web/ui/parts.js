@@ -103,7 +103,7 @@ export function Names({ name, username, otherwise = username, kind = undefined }
 }
 
 /** The icon or avatar before a conversation's name in lists. */
-export const ConversationIcon = ({ name, online = undefined, isPrivate = false }) =>
+export const ConversationIcon = ({ name, online = undefined, isPrivate = false, isGroup = false }) =>
   name.startsWith('#')
-    ? html`<span class="sign" aria-hidden="true"><${Icon} name=${isPrivate ? 'lock' : 'hash'} size=${16} /></span>`
+    ? html`<span class="sign" aria-hidden="true"><${Icon} name=${isGroup ? 'people' : isPrivate ? 'lock' : 'hash'} size=${16} /></span>`
     : html`<${Avatar} name=${name.slice(1)} online=${online} small />`;

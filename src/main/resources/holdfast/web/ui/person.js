@@ -1,7 +1,8 @@
 // The dialog with a user's profile.
 
+import { own } from '../core/messages.js';
 import { html } from '/lib/preact.js';
-import { client, senderName, useProfile } from './client.js';
+import { client, senderName, useChat, useProfile } from './client.js';
 import { adminAddress, conversationAddress } from './address.js';
 import { closeDialog, openDialog } from './layers.js';
 import { useRequest } from './panel.js';
@@ -23,9 +24,16 @@ function Person({ username }) {
   return html`<${Account} username=${username} />`;
 }
 
+/** Like `useRequest` for one account in USERS. Reads it again when its profile or presence changes. */
+export function useUser(username) {
+  const { isDeleted } = useProfile(username);
+  const isOnline = useChat(state => own(state.presence, username));
+  return useRequest('USERS', { pattern: username, limit: 1 }, `${isDeleted} ${isOnline}`);
+}
+
 function Account({ username }) {
   const { name } = useProfile(username);
-  const [found] = useRequest('USERS', { pattern: username, limit: 1 });
+  const [found] = useUser(username);
   const user = found?.users[0];
   return html`
     <div class="profile-card">

@@ -3,6 +3,7 @@
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, useChat } from './client.js';
 import { ignoreRepeatedClicks } from './confirm.js';
+import { keepInView } from './in-view.js';
 import { isLocalOnly, ticketLink } from './links.js';
 import { focusOnMount, toast } from './layers.js';
 import { attempt } from './message.js';
@@ -49,7 +50,7 @@ export function Phone({ children }) {
             type="button" class="button quiet" onClick=${() => setPassword(null)}>Cancel</button>`}</div>
         </form>` : html`
         ${!isLocalOnly() && html`<${Code} text=${link} />`}
-        <label class="field"><span class="label">${isLocalOnly() ? 'Link' : 'Scan the code, or open this link'}</span>
+        <label class="field" ref=${keepInView}><span class="label">${isLocalOnly() ? 'Link' : 'Scan the code, or open this link'}</span>
           <span class="with-button"><input class="input" readonly value=${link} onFocus=${event => event.target.select()} /><button
             type="button" class="button" onClick=${copy}>Copy</button></span>
           <span class="hint">It signs in one device as you and expires in a minute. Do not share it.</span></label>`}

@@ -3,20 +3,25 @@
 /** @import { Open } from '../core/model.js' */
 import { fromServer } from '../core/messages.js';
 import { html, useEffect, useState } from '/lib/preact.js';
-import { canModerate, client, errorMessage, ownRoomTitle, title, useChat, useCopies, withRevisions } from './client.js';
+import { canModerate, client, errorMessage, title, useChat, useCopies, withRevisions } from './client.js';
 import { conversationAddress } from './address.js';
 import { Attachments } from './files.js';
 import { closeDialog } from './layers.js';
 import { attempt } from './message.js';
 import { Panel } from './panel.js';
+import { linkLabel, useRoomLinks } from './room-links.js';
 import { formatted } from './text.js';
 import { Name } from './parts.js';
 import { relativeTime } from './time.js';
 
+function CardText({ message }) {
+  const links = useRoomLinks(message.text);
+  return html`<div key=${links} class="text" dir="auto">${formatted(message.text ?? 'Deleted message', client.state.me, message, linkLabel)}</div>`;
+}
+
 /** @param {{ open: Open }} props */
 export function Pins({ open }) {
   const { name, pins, room } = open;
-  const me = useChat(state => state.me);
   useEffect(() => {
     attempt(client.loadPins());
   }, [name]);
@@ -28,10 +33,10 @@ export function Pins({ open }) {
         : pins.length === 0 ? html`<p class="hint">Nothing is pinned. ${canModerate(room) ?
           'To pin a message, choose “More” on it.' : 'Moderators can pin important messages here.'}</p>`
         : html`<ul class="cards">
-            ${pins.map(({ seq, sender, text, time }, at) => html`
+            ${pins.map(({ seq, sender, time }, at) => html`
               <li key=${seq} class="card">
                 <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${relativeTime(time)}</time></p>
-                <div class="text" dir="auto">${formatted(text ?? 'Deleted message', me, pins[at], ownRoomTitle)}</div>
+                <${CardText} message=${pins[at]} />
                 <${Attachments} conversation=${name} message=${pins[at]} />
                 <p class="card-foot"><a href=${conversationAddress(name, seq)}>Show in the room</a>
                   ${canModerate(room) && html`<button type="button" class="link-button"
@@ -42,7 +47,6 @@ export function Pins({ open }) {
 }
 
 export function Saved() {
-  const me = useChat(state => state.me);
   const gaps = useChat(state => state.gaps);
   const [saved, setSaved] = useCopies(null);
   const [error, setError] = useState(null);
@@ -68,10 +72,10 @@ export function Saved() {
   if (saved.length === 0)
     return html`<p class="hint">Nothing is saved. Choose “More” on a message to save it here. Only you can see it.</p>`;
   return html`<ul class="cards">
-    ${saved.map(({ conversation, seq, sender, text, time }, at) => html`
+    ${saved.map(({ conversation, seq, sender, time }, at) => html`
       <li key=${`${conversation}/${seq}`} class="card">
         <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${title(conversation)}, ${relativeTime(time)}</time></p>
-        <div class="text" dir="auto">${formatted(text, me, fromServer(saved[at]), ownRoomTitle)}</div>
+        <${CardText} message=${fromServer(saved[at])} />
         <${Attachments} conversation=${conversation} message=${fromServer(saved[at])} />
         <p class="card-foot"><a href=${conversationAddress(conversation, seq)} onClick=${closeDialog}>Show</a>
           <button type="button" class="link-button" onClick=${() => remove(conversation, seq)}>Remove</button></p>

@@ -63,10 +63,11 @@ export function sections(state, names) {
   const lifted = forYou(state);
   const rest = names.filter(name => !lifted.includes(name));
   const others = rest.filter(name => !isFavourite(state.preferences, name));
+  const isWithPeople = name => !isRoom(name) || conversationOf(state, name)?.isGroup;
   return {
     lifted,
     favourites: rest.filter(name => isFavourite(state.preferences, name)),
-    rooms: others.filter(isRoom),
-    people: others.filter(name => !isRoom(name)),
+    rooms: others.filter(name => !isWithPeople(name)),
+    people: others.filter(isWithPeople),
   };
 }

@@ -5,6 +5,7 @@ import { client, errorMessage, useChat } from './client.js';
 import { Switch } from './about.js';
 import { askToConfirm } from './confirm.js';
 import { SolitaryRooms } from './delete-room.js';
+import { keepInView } from './in-view.js';
 import { closeDialog, focusOnMount, toast } from './layers.js';
 import { attempt } from './message.js';
 import { canNotify, needsHomeScreen, notifies, reach, setNotifications, showsText, syncPush } from './notifications.js';
@@ -198,7 +199,7 @@ function Password({ me, onChanged }) {
     return html`<section><h3>Password</h3><button type="button" class="button"
     onClick=${() => setOpen(true)}>Change the password</button></section>`;
   return html`
-    <form class="form" onSubmit=${submit}>
+    <form class="form" onSubmit=${submit} ref=${keepInView}>
       <h3>Password</h3>
       <${Username} name=${me} />
       ${error && html`<p class="notice bad" role="alert">${error}</p>`}
@@ -259,7 +260,7 @@ function DeleteAccount({ me, isSso }) {
     }
   };
   return html`
-    <form class="form" onSubmit=${submit}>
+    <form class="form" onSubmit=${submit} ref=${keepInView}>
       <h3>Delete the account</h3>
       <p class="hint">This cannot be undone. You leave all rooms, and your username can never be used again. ${DELETED_WITH_ACCOUNT}</p>
       <${SolitaryRooms} />

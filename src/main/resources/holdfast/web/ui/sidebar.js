@@ -6,8 +6,9 @@ import { deviceStorage } from '../core/storage.js';
 import { unreadMentions, unreadOf } from '../core/unread.js';
 import { hasContent, isDraft, isMessage, unsentIn } from '../core/unsent.js';
 import { Component, h, html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
-import { client, isMuted, isRoom, senderName, title, useChat, useTitle } from './client.js';
+import { client, isMuted, isRoom, realName, senderName, title, useChat, useTitle } from './client.js';
 import { adminAddress, conversationAddress, MENTIONS_ADDRESS, WIDE } from './address.js';
+import { groupLabel } from './group-label.js';
 import { openDialog } from './layers.js';
 import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
 import { Avatar, badge, Icon, IconButton, Name, ConversationIcon } from './parts.js';
@@ -61,6 +62,9 @@ export function Sidebar({ current, page, children }) {
     () => sections(client.state, conversations),
     [conversations, liftedNames, preferences],
   );
+  // Rows are inserted above the open one until the list is complete.
+  const isComplete = useChat(state => state.isListComplete);
+  useEffect(() => showCurrentRow(list.current), [current, isComplete, isWide, conversations.includes(current)]);
   return html`
     <div class="sidebar" role=${isAlone ? 'main' : 'region'} aria-label="Holdfast">
       <div class="sidebar-head">
@@ -101,6 +105,14 @@ export function Sidebar({ current, page, children }) {
         <div class="sidebar-status"><${ConnectionStatus} /><a href="/cluster">Cluster</a></div>
       </div>
     </div>`;
+}
+
+/** Scrolls to the row of the open conversation, unless it is in view. */
+function showCurrentRow(list) {
+  const row = list.querySelector('li.current, li > .current');
+  if (!row || list.clientHeight === 0) return;
+  const [inner, outer] = [row.getBoundingClientRect(), list.getBoundingClientRect()];
+  if (inner.top < outer.top || inner.bottom > outer.bottom) row.scrollIntoView({ block: 'center' });
 }
 
 const OUT_OF_VIEW_BUTTON_PX = 40; // How far the button of `OutOfView` reaches into the list.
@@ -261,9 +273,11 @@ function rowOf(state, name) {
   const { count, mentions, forYou: alerts, hasNews, isInvited } = unreadOf(state, name);
   const person = isRoom(name) ? null : name.slice(1);
   const records = unsentIn(state, name).filter(hasContent);
+  const conversation = conversationOf(state, name);
   return {
     name,
-    conversation: conversationOf(state, name),
+    conversation,
+    group: conversation?.members.length > 0 && groupLabel(conversation, realName),
     roomTitle: titleOf(state, name),
     isAmbiguous: needsName(state, name),
     real: person && own(state.profiles, person)?.name,
@@ -300,9 +314,10 @@ function RowContent({ row, isCurrent }) {
   const shown = name === '@' + me ? `${me} (you)` : title(name);
   // Load the last sender's profile in advance, so that a notification can show the real name.
   useLayoutEffect(() => void (last && client.wantProfile(last.sender)), [last?.sender]);
+  useLayoutEffect(() => conversation.members.forEach(one => client.wantProfile(one)), [conversation.members]);
   const label = [
     isRoom(name) ? name : shown,
-    real ?? conversation.title,
+    real ?? (row.group || conversation.title),
     isArchived && 'archived',
     unread > 0 && `${badge(unread)} unread`,
     mentions > 0 && `${mentions} mentioning you`,
@@ -321,10 +336,10 @@ function RowContent({ row, isCurrent }) {
   // summarizes them.
   return html`
     <li class=${states} data-alerts=${alerts || null}>
-      <${ConversationIcon} name=${name} online=${online} isPrivate=${conversation.isPrivate} />
+      <${ConversationIcon} name=${name} online=${online} isPrivate=${conversation.isPrivate} isGroup=${conversation.isGroup} />
       <a class="row-name" href=${conversationAddress(name)} aria-current=${isCurrent ? 'page' : null} aria-label=${label}
         onClick=${() => isCurrent && client.state.open?.keepsMark && client.markUnread(name, null).catch(() => {})}>
-        ${isRoom(name) ? html`<${RoomName} row=${row} />` : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
+        ${row.group ? html`<bdi class="group-names">${row.group}</bdi>` : isRoom(name) ? html`<${RoomName} row=${row} />` : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
       <span class="row-time" aria-hidden="true">${last && shortTime(last.time)}</span>
       <span class="row-last" aria-hidden="true" dir="auto">${failure ? html`<b class="row-failure">${failure}:</b> ${plain(unsent.text)}`
         : unsent ? preview(unsent, name, me) : last ? preview(last, name, me) : conversation.lastSeq === 0 && 'Nothing written yet'}</span>

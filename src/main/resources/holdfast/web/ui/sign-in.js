@@ -2,6 +2,7 @@
 
 import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { client, errorMessage, useChat } from './client.js';
+import { inviteCodeIn } from './address.js';
 import { registerInvited, useInvitation } from './invitation.js';
 import { Logo } from './logo.js';
 import { beginSso } from './sso.js';
@@ -124,7 +125,7 @@ export function SignIn({ invitation, address }) {
     /** @type {Record<string, any>} */
     const { password, newPassword, ...fields } = Object.fromEntries(new FormData(form.current));
     const name = fields.name.trim().toLowerCase();
-    const inviteCode = fields.inviteCode?.trim();
+    const inviteCode = inviteCodeIn(fields.inviteCode ?? '');
     const realName = fields.realName?.trim();
     if (creates && !name && !isSignUp) return setWantsAccount(true);
     if (!name || (!password && !visits)) {
@@ -195,7 +196,7 @@ export function SignIn({ invitation, address }) {
           <div class="field">
             <label for="invite-code">Invite code</label>
             <input id="invite-code" class="input" name="inviteCode" defaultValue=${invitation} autocomplete="off" autocapitalize="none"
-              spellcheck=${false} maxlength="64" />
+              spellcheck=${false} placeholder="The code, or the link that you got" />
           </div>`}
         <div class="sign-in-buttons">${isSsoRequired ? buttons[0] : isSignUp ? buttons.reverse() : buttons}</div>
         ${allowsGuests && !invitation && html`

@@ -106,6 +106,18 @@ function trimmed(word) {
   return word.slice(0, end);
 }
 
+/** Returns the words of a text that could name a room, with and without trailing punctuation. */
+export function roomNamesIn(text) {
+  const words =
+    (text.includes('#') &&
+      text
+        .toLowerCase()
+        .replace(/[*~]|(?<!\w)_/g, ' ')
+        .match(WORD)) ||
+    [];
+  return [...new Set(words.filter(word => word.startsWith('#')).flatMap(word => [trimmed(word), word]))];
+}
+
 const ALL = /^@(all|here|channel|everyone)$/i; // Everybody in the room.
 
 /**
@@ -129,13 +141,14 @@ const mentionsOf =
   };
 
 /**
- * Renders a room's name as a link, labelled with the room's title if that is known. Trailing punctuation is left out of
- * the link, unless it is part of a known room's name.
+ * Renders a room's name as a link, if the room is known. Trailing punctuation is left out of the link, unless it is
+ * part of the name.
  */
 function roomLink(word, bare, labelOf) {
-  const typed = [word, bare].find(each => labelOf(each.toLowerCase())) ?? bare;
+  const typed = [word, bare].find(each => labelOf(each.toLowerCase()));
+  if (!typed) return word;
   const name = typed.toLowerCase();
-  const label = labelOf(name) ?? name;
+  const label = labelOf(name);
   const shown = label === name ? typed : `#${label}`;
   return [
     html`<a class="mention" dir="ltr" href=${conversationAddress(name)} title=${name}>${shown}</a>`,

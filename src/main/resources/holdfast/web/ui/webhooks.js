@@ -2,6 +2,7 @@
 
 import { html, useState } from '/lib/preact.js';
 import { client } from './client.js';
+import { keepInView } from './in-view.js';
 import { isLocalOnly, linkOrigin } from './links.js';
 import { toast } from './layers.js';
 import { attempt } from './message.js';
@@ -83,7 +84,7 @@ function Instructions({ address, isUnverified }) {
   const tlsConfig = isUnverified ? '\n    http_config:\n      tls_config:\n        insecure_skip_verify: true' : '';
   const copy = () => attempt(navigator.clipboard.writeText(address).then(() => toast('Address copied.')));
   return html`
-    <div class="with-button">
+    <div class="with-button" ref=${keepInView}>
       <input class="input" readonly aria-label="Address of the webhook" value=${address} onFocus=${event => event.target.select()} />
       <button type="button" class="button" aria-label="Copy the address" onClick=${copy}>Copy</button>
     </div>

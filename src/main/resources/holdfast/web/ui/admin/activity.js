@@ -20,7 +20,7 @@ const MESSAGES = {
   promote_owner: ({ username, room }) =>
     `disabled the only owner of ${room ?? 'a private room'}, so ${username} became one`,
   delete_room: ({ room, detail }) =>
-    `deleted ${room ?? 'a private room'}${detail ? ` with ${count(Number(detail), 'message')}` : ''}`,
+    `deleted ${room ?? 'a private room'}${detail ? ` with ${count(Number(detail), 'message')}, counting deleted ones` : ''}`,
   delete_account: ({ username, detail }) => `deleted the account ${username}${detail ? ', with its messages' : ''}`,
   announce: ({ detail }) => `announced “${detail}”`,
   remove_files: ({ detail }) => `deleted ${detail} ${detail === '1' ? 'file' : 'files'}`,

@@ -23,7 +23,7 @@ function oneTimePassword() {
 }
 
 const OneTimePassword = ({ username, password }) =>
-  html`<${Secret} label="One-time password" value=${password}>Give it to ${username}, who signs in with it within 24 hours and
+  html`<${Secret} key=${password} label="One-time password" value=${password}>Give it to ${username}, who signs in with it within 24 hours and
     chooses a new one. It is shown only once.<//>`;
 
 function status(account) {
@@ -105,7 +105,8 @@ function Person({ username }) {
     ${account.administrator ? html`<p class="hint">Only an operator can manage an administrator’s account.</p>` : html`
       ${account.sso && html`<p class="hint">This account uses single sign-on. Its password is reset at the provider.</p>`}
       ${account.exempt && html`<p class="hint">Only an operator can reset the password of an exempt account.</p>`}
-      ${!account.guest && !account.sso && !account.exempt && html`<${Password} username=${account.username} onChanged=${reload} />`}
+      ${account.unclaimed && html`<p class="hint">This account has no password yet. Ask an operator for its claim link.</p>`}
+      ${!account.guest && !account.sso && !account.exempt && !account.unclaimed && html`<${Password} username=${account.username} onChanged=${reload} />`}
       <${Devices} account=${account} />
       <${Access} key=${account.disabled} account=${account} onChanged=${reload} />`}`;
 }

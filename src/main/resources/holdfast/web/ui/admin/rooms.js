@@ -58,7 +58,7 @@ function DeleteRoom({ name }) {
   const remove = async () => {
     const { rooms } = await client.request('ALL_ROOMS', { pattern: name, limit: 1 });
     if (rooms.length === 0) return toast(`There is no room ${name}.`);
-    if (!(await askToDeleteRoom(name, rooms[0].messages))) return;
+    if (!(await askToDeleteRoom(name, rooms[0].messages - (rooms[0].deleted_messages ?? 0)))) return;
     const isWanted = beginNavigation();
     if (!(await change('REMOVE_ROOM', { room: name }))) return;
     toast(`${name} is deleted.`);
