@@ -391,6 +391,7 @@ public sealed interface OkPayload {
   /// @param suspended whether the account must be linked to the provider before it can be used
   /// @param webhooks the webhooks that disabling the account would revoke; listed only if the
   ///   request's pattern is the account's name
+  /// @param responsible who is responsible for a bot; absent if that account is disabled or deleted
   record AccountState(
       String username,
       long created,
@@ -406,12 +407,45 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean exempt,
       @JsonInclude(NON_DEFAULT) boolean suspended,
       Optional<List<AccountWebhook>> webhooks,
-      Optional<AccountKind> kind) {}
+      Optional<AccountKind> kind,
+      Optional<String> responsible) {}
 
   /// A webhook that an account has created.
   ///
   /// @param room empty if the room is private, and hidden from the administrator who asks
   record AccountWebhook(String sender, Optional<String> room) {}
+
+  /// A page of the response to PREVIEW_HAND_OVER. The pages list rooms, then webhooks, then bots.
+  ///
+  /// @param hiddenRooms how many private rooms are left out, because the administrator is no member
+  /// @param hiddenWebhooks how many webhooks those rooms have; they end
+  record HandOverPreview(
+      List<HandOverItem> items, int hiddenRooms, int hiddenWebhooks, Optional<Long> next)
+      implements OkPayload {}
+
+  /// A room, a webhook or a bot of an account that leaves.
+  ///
+  /// @param room the room, or the webhook's room
+  /// @param username the bot, or the name under which the webhook posts
+  /// @param to who gets it; without that, a webhook ends
+  /// @param shared whether the room has another owner
+  /// @param messages the number of the room's messages, if it can be deleted with the account
+  record HandOverItem(
+      Type type,
+      Optional<String> room,
+      Optional<String> username,
+      Optional<String> to,
+      @JsonInclude(NON_DEFAULT) boolean shared,
+      Optional<Long> messages) {
+    public enum Type {
+      @JsonProperty("room")
+      ROOM,
+      @JsonProperty("webhook")
+      WEBHOOK,
+      @JsonProperty("bot")
+      BOT
+    }
+  }
 
   /// A page of the caller's conversations. `invited` lists the rooms that the caller is invited to.
   record Conversations(

@@ -173,6 +173,13 @@ final class Rules {
     return rooms.stream().map(name -> room("rooms", name)).toList();
   }
 
+  static Optional<String> responsible(Optional<String> name, boolean isBot) {
+    if (name.isPresent() && !isBot) {
+      throw invalid("only a bot has a `responsible` person");
+    }
+    return name.map(given -> account("responsible", given));
+  }
+
   static String room(String field, String name) {
     return named(field, NameSyntax.room(name), "`#` followed by a room name");
   }

@@ -21,8 +21,13 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   /// are for operators only.
   sealed interface Delegated extends UserAdmin {}
 
-  /// Sets a one-time password, which the user can only use to choose a new password.
-  record ResetPassword(RequestHeader header, String username, @Secret String password)
+  /// Sets a one-time password, which the user can only use to choose a new password. With `bot`,
+  /// sets the permanent password of a bot.
+  record ResetPassword(
+      RequestHeader header,
+      String username,
+      @Secret String password,
+      @Since(Command.VERSION_1_6) @JsonInclude(NON_DEFAULT) boolean bot)
       implements Change, Delegated {
     public ResetPassword {
       username = Rules.account("username", username);
@@ -30,9 +35,43 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  record DisableAccount(RequestHeader header, String username) implements Change, Delegated {
+  /// @param successor who takes over the account's rooms, webhooks and bots
+  record DisableAccount(
+      RequestHeader header, String username, @Since(Command.VERSION_1_6) Optional<String> successor)
+      implements Change, Delegated {
     public DisableAccount {
       username = Rules.account("username", username);
+      successor = successor.map(name -> Rules.account("successor", name));
+    }
+  }
+
+  /// Lists who would get an account's rooms, webhooks and bots after [DisableAccount], or with
+  /// `deletion` after [RemoveAccount]. `after` is the value of `next` in the previous response.
+  record PreviewHandOver(
+      RequestHeader header,
+      String username,
+      Optional<String> successor,
+      @JsonInclude(NON_DEFAULT) boolean deletion,
+      Optional<Long> after)
+      implements Delegated {
+    public PreviewHandOver {
+      username = Rules.author("username", username);
+      successor = successor.map(name -> Rules.account("successor", name));
+      Rules.count("after", after);
+    }
+  }
+
+  /// Marks an account as a bot, or makes it ordinary again with `remove`. An administrator can only
+  /// change who is `responsible` for a bot.
+  record SetBot(
+      RequestHeader header,
+      String username,
+      Optional<String> responsible,
+      @JsonInclude(NON_DEFAULT) boolean remove)
+      implements Change, Delegated {
+    public SetBot {
+      username = Rules.account("username", username);
+      responsible = Rules.responsible(responsible, !remove);
     }
   }
 
@@ -63,9 +102,11 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
       RequestHeader header,
       String username,
       @Secret String password,
-      @Since(Command.VERSION_1_3) @JsonInclude(NON_DEFAULT) boolean bot)
+      @Since(Command.VERSION_1_3) @JsonInclude(NON_DEFAULT) boolean bot,
+      @Since(Command.VERSION_1_6) Optional<String> responsible)
       implements Change, Delegated {
     public CreateAccount {
+      responsible = Rules.responsible(responsible, bot);
       username = Rules.newAccount("username", username);
       Rules.newPassword("password", password);
     }
@@ -181,10 +222,12 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
       RequestHeader header,
       String username,
       @JsonInclude(NON_EMPTY) List<String> rooms,
-      @JsonInclude(NON_DEFAULT) boolean messages)
+      @JsonInclude(NON_DEFAULT) boolean messages,
+      @Since(Command.VERSION_1_6) Optional<String> successor)
       implements Change {
     public RemoveAccount {
       username = Rules.author("username", username);
+      successor = successor.map(name -> Rules.account("successor", name));
       rooms = Rules.rooms(rooms);
     }
   }

@@ -48,6 +48,8 @@ final class AccountRules {
   private final InviteRules invites;
   private final CredentialRules credentials;
   private final SessionLimits sessions;
+  private final HandOverRules handOvers;
+  private final BotRules bots;
 
   AccountRules(
       ChatState state,
@@ -63,6 +65,8 @@ final class AccountRules {
     this.invites = invites;
     this.credentials = credentials;
     this.sessions = new SessionLimits(state);
+    this.handOvers = new HandOverRules(state, limits, members);
+    this.bots = new BotRules(state);
   }
 
   void onVersionRaised() {
@@ -344,7 +348,9 @@ final class AccountRules {
 
   /// Creates an account on behalf of an operator, even if registration is closed.
   Outcome create(ChatChange change, Command.CreateAccount create) {
-    Optional<Outcome> rejection = checkNameFree(change, create.username());
+    Optional<Outcome> rejection =
+        checkNameFree(change, create.username())
+            .or(() -> bots.checkResponsible(change, change.id(), create.responsible()));
     if (rejection.isPresent()) {
       return rejection.get();
     }
@@ -353,9 +359,7 @@ final class AccountRules {
     } else {
       addWithOneTimePassword(change, create.username(), create.passwordHash());
     }
-    if (create.bot() && state.commandVersion() >= Command.VERSION_1_6) {
-      state.setKind(change.id(), AccountKind.BOT);
-    }
+    bots.onCreated(change, create);
     if (!create.bot() && state.commandVersion() >= Command.VERSION_1_3) {
       rooms.enterGeneral(change, change.id(), false);
     }
@@ -432,7 +436,7 @@ final class AccountRules {
     return change.done();
   }
 
-  /// Sets a one-time password. All sessions of the account end.
+  /// Sets a one-time password, or a bot's permanent one. All sessions of the account end.
   Outcome resetPassword(ChatChange change, Command.ResetPassword reset) {
     Optional<Account> account = active(reset.account());
     if (account.isEmpty()) {
@@ -441,7 +445,15 @@ final class AccountRules {
     if (account.get().isGuest()) {
       return change.reject(RejectionCode.FORBIDDEN, Account.NO_PASSWORD);
     }
-    state.resetPassword(reset.account(), reset.passwordHash(), change.time());
+    if (!reset.bot()) {
+      state.resetPassword(reset.account(), reset.passwordHash(), change.time());
+    } else if (account.get().kind() == AccountKind.BOT) {
+      state.setPassword(reset.account(), reset.passwordHash());
+    } else {
+      return change.reject(
+          RejectionCode.FORBIDDEN,
+          "that account is not a bot; it can only get a one-time password");
+    }
     revokeTokens(change, reset.account(), change.id(), false);
     credentials.onPasswordReset(reset.account());
     return change.done();
@@ -452,12 +464,24 @@ final class AccountRules {
     if (account.isEmpty()) {
       return noSuchUser(change);
     }
+    HandOver handOver =
+        new HandOver(
+            state,
+            disable.account(),
+            disable.successor(),
+            disable.request().account(),
+            /* isDeletion= */ false);
+    Optional<Outcome> rejection = handOvers.check(change, handOver);
+    if (rejection.isPresent()) {
+      return rejection.get();
+    }
+    boolean isHandedOver = handOvers.apply(change, handOver);
     boolean isAdmitted = !disable.disabled() && account.get().uninvited();
     if (isAdmitted) {
       state.setInvited(disable.account());
     }
     if (account.get().isDisabled() == disable.disabled()) {
-      return isAdmitted ? change.done() : change.doneWithoutEffect();
+      return isAdmitted || isHandedOver ? change.done() : change.doneWithoutEffect();
     }
     state.setDisabled(disable.account(), disable.disabled() ? change.time() : 0);
     revokeTokens(change, disable.account(), change.id(), false);
@@ -478,7 +502,8 @@ final class AccountRules {
     if (!matchesPassword(account, delete.verified())) {
       return passwordChanged(change);
     }
-    delete(change, state.account(account).orElseThrow(), delete.rooms());
+    rooms.deleteSolitary(change, account, delete.rooms());
+    delete(change, state.account(account).orElseThrow());
     return change.done();
   }
 
@@ -495,14 +520,21 @@ final class AccountRules {
     if (account.get().isDeleted()) {
       return remove.messages() ? change.done() : change.doneWithoutEffect();
     }
-    delete(change, account.get(), remove.rooms());
+    HandOver handOver =
+        new HandOver(state, remove.account(), remove.successor(), 0, /* isDeletion= */ true);
+    Optional<Outcome> rejection = handOvers.check(change, handOver);
+    if (rejection.isPresent()) {
+      return rejection.get();
+    }
+    rooms.deleteSolitary(change, remove.account(), remove.rooms());
+    handOvers.apply(change, handOver);
+    delete(change, account.get());
     return change.done();
   }
 
-  private void delete(ChatChange change, Account before, List<Long> solitaryRooms) {
+  private void delete(ChatChange change, Account before) {
     long account = before.id();
     boolean wasAdministrator = state.isAdministrator(account);
-    rooms.deleteSolitary(change, account, solitaryRooms);
     members.leaveAll(change, account);
     state.deleteAccount(account, change.time());
     if (wasAdministrator) {

@@ -113,11 +113,15 @@ final class AdministratorRules {
   /// Returns a rejection if the room is private and the administrator `actor` is not a member.
   /// Administrators must not be able to give themselves access to private rooms.
   private Optional<Outcome> checkRoom(ChatChange change, long actor, long room) {
-    return state
-        .room(room)
-        .filter(Room::isPrivate)
-        .filter(_ -> state.member(room, actor).isEmpty())
-        .map(_ -> change.reject(RejectionCode.NO_SUCH_ROOM, "that room is private or closed"));
+    return mayChoose(state, actor, room)
+        ? Optional.empty()
+        : Optional.of(change.reject(RejectionCode.NO_SUCH_ROOM, "that room is private or closed"));
+  }
+
+  /// Returns false if the room is private, and the administrator is not a member.
+  static boolean mayChoose(OwnershipState state, long administrator, long room) {
+    return state.room(room).filter(Room::isPrivate).isEmpty()
+        || state.member(room, administrator).isPresent();
   }
 
   private Optional<Outcome> checkPublic(ChatChange change, long room) {
@@ -174,7 +178,11 @@ final class AdministratorRules {
   private WritePolicy completedPolicy(ChatChange change, Command.Write write) {
     WritePolicy policy = write.policy();
     return switch (write) {
-      case Command.CreateAccount _ -> policy.withAccount(change.id());
+      case Command.CreateAccount c ->
+          naming(policy.withAccount(change.id()), "responsible", c.responsible());
+      case Command.SetBot c -> naming(policy, "responsible", c.responsible());
+      case Command.DisableAccount c -> naming(policy, "successor", c.successor());
+      case Command.RemoveAccount c -> naming(policy, "successor", c.successor());
       case Command.CreateAdministrator c ->
           policy.withAccount(state.accountNamed(c.username()).orElseThrow().id());
       case Command.DeleteRoom _, Command.RemoveRoom _ -> {
@@ -184,6 +192,15 @@ final class AdministratorRules {
       case Command.RemoveFiles c -> policy.withDetail(filesRemoved(change, c));
       case Command.Write _ -> policy;
     };
+  }
+
+  /// Appends a second account that the write names, if any, to the detail.
+  private WritePolicy naming(WritePolicy policy, String role, long account) {
+    String before = policy.detail().isEmpty() ? "" : policy.detail() + ", ";
+    return state
+        .account(account)
+        .map(named -> policy.withDetail(before + role + " " + named.username()))
+        .orElse(policy);
   }
 
   /// Returns the number of removed files to record in the audit log. From command version 3 on,

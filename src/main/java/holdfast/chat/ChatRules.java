@@ -38,6 +38,7 @@ final class ChatRules {
   private final ModerationRules moderation;
   private final InviteRules invites;
   private final AccountRules accounts;
+  private final BotRules bots;
   private final WebhookRules webhooks;
   private final ImportRules imports;
   private final AdministratorRules administrators;
@@ -64,6 +65,7 @@ final class ChatRules {
     this.invites = new InviteRules(state, members);
     this.webhooks = new WebhookRules(state, access, mentions);
     this.accounts = new AccountRules(state, limits, rooms, members, invites, credentials);
+    this.bots = new BotRules(state);
     this.administrators = new AdministratorRules(state, credentials);
     this.sso = new SsoRules(state, credentials);
     this.preferences = new PreferenceRules(state, limits);
@@ -143,6 +145,7 @@ final class ChatRules {
       case Command.DisableAccount disable -> accounts.disable(change, disable);
       case Command.CreateAccount create -> accounts.create(change, create);
       case Command.CreateAdministrator create -> accounts.createAdministrator(change, create);
+      case Command.SetBot set -> bots.set(change, actor, set);
       case Command.SetAdministrator set -> administrators.set(change, set);
       case Command.SetRegistration set -> invites.setRegistration(change, set);
       case Command.SetRetention set -> retention.set(change, set);

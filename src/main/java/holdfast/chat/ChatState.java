@@ -168,6 +168,9 @@ public interface ChatState extends OwnershipState {
   /// Requires command version 6.
   void setKind(long account, AccountKind kind);
 
+  /// Sets who is responsible for a bot, or 0. Requires command version 6.
+  void setResponsible(long bot, long responsible);
+
   /// Clears the account's `uninvited` flag. Called when an operator has admitted the user, or the
   /// user has redeemed an invitation.
   void setInvited(long account);
@@ -276,8 +279,6 @@ public interface ChatState extends OwnershipState {
   /// Adds or replaces a profile.
   void putProfile(Profile profile);
 
-  Optional<Room> room(long id);
-
   /// Returns the open room with this name, which includes `#`.
   Optional<Room> roomNamed(String name);
 
@@ -289,19 +290,13 @@ public interface ChatState extends OwnershipState {
   /// Returns when the room was closed, or 0 if it is open.
   long closedAt(long room);
 
-  /// Returns the room's title, and who may post in it. Called for every message.
-  RoomOptions roomOptions(long room);
-
   void setRoomOptions(long room, RoomOptions options);
 
   /// Records which account has archived the room, or 0 if it is reopened. Requires command version
   /// 3.
   void setArchiver(long room, long account);
 
-  /// Returns the last registered member who left the room. This and the next four methods require
-  /// command version 5.
-  Optional<Room.Keeper> keeper(long room);
-
+  /// This and the next three methods require command version 5.
   void setKeeper(long room, Optional<Room.Keeper> keeper);
 
   /// Returns whether a guest created the room, and only guests have left it since.
@@ -336,9 +331,6 @@ public interface ChatState extends OwnershipState {
   void addInvitation(long room, long account);
 
   void removeInvitation(long room, long account);
-
-  /// Returns whether `account` is banned from the room.
-  boolean isBanned(long room, long account);
 
   int banCount(long room);
 
@@ -381,15 +373,10 @@ public interface ChatState extends OwnershipState {
   /// longer exists once its room is closed.
   Optional<Webhook> webhook(Digest secret);
 
-  /// Returns the webhooks of a room, ordered by digest.
-  List<Webhook> webhooks(long room);
-
   /// Adds or changes a webhook.
   void putWebhook(Webhook webhook);
 
   void removeWebhook(Digest secret);
-
-  Optional<RoomMember> member(long room, long account);
 
   void addMember(RoomMember member);
 
@@ -403,8 +390,6 @@ public interface ChatState extends OwnershipState {
   /// Returns the account ids of a room's members, in ascending order.
   List<Long> accountsIn(long room);
 
-  int memberCount(long room);
-
   /// Returns the room's owners, including disabled ones, in ascending order.
   List<Long> owners(long room);
 
@@ -414,9 +399,6 @@ public interface ChatState extends OwnershipState {
   /// Returns whether `account` was kicked from the room at any point after the command with this
   /// `id`.
   boolean wasKickedSince(long id, long room, long account);
-
-  /// Returns the rooms that `account` is in, in ascending order.
-  List<Long> roomsOf(long account);
 
   /// Returns the number of rooms that `account` is in.
   int roomCount(long account);

@@ -244,9 +244,20 @@ public sealed interface Command {
   }
 
   /// Sets a one-time password, and revokes all tokens.
+  ///
+  /// @param bot whether the password is permanent instead, which requires a bot's account
   record ResetPassword(
-      long time, RequestKey request, @JsonProperty("whom") @Id long account, String passwordHash)
+      long time,
+      RequestKey request,
+      @JsonProperty("whom") @Id long account,
+      String passwordHash,
+      @Since(VERSION_1_6) @JsonInclude(NON_DEFAULT) boolean bot)
       implements OperatorWrite {
+    /// Creates a command that sets a one-time password.
+    public ResetPassword(long time, RequestKey request, long account, String passwordHash) {
+      this(time, request, account, passwordHash, false);
+    }
+
     @Override
     public WritePolicy policy() {
       return WritePolicy.of(
@@ -256,9 +267,20 @@ public sealed interface Command {
   }
 
   /// Disables or enables an account, and revokes all its tokens.
+  ///
+  /// @param successor see [HandOver]; 0 for none, and when the account is enabled
   record DisableAccount(
-      long time, RequestKey request, @JsonProperty("whom") @Id long account, boolean disabled)
+      long time,
+      RequestKey request,
+      @JsonProperty("whom") @Id long account,
+      boolean disabled,
+      @Since(VERSION_1_6) @JsonInclude(NON_DEFAULT) @Id(required = false) long successor)
       implements OperatorWrite {
+    /// Creates a command without a successor.
+    public DisableAccount(long time, RequestKey request, long account, boolean disabled) {
+      this(time, request, account, disabled, 0);
+    }
+
     @Override
     public WritePolicy policy() {
       Kind kind = disabled ? Kind.DISABLE_ACCOUNT : Kind.ENABLE_ACCOUNT;
@@ -281,16 +303,44 @@ public sealed interface Command {
 
   /// Creates an account with a one-time password. From command version 4 on, the account joins
   /// `#general`, unless it is a `bot`. From command version 5 on, a bot's password is permanent.
+  ///
+  /// @param responsible the account that is responsible for the bot, or 0; see `BotRules`
   record CreateAccount(
       long time,
       RequestKey request,
       String username,
       String passwordHash,
-      @Since(VERSION_1_3) @JsonInclude(NON_DEFAULT) boolean bot)
+      @Since(VERSION_1_3) @JsonInclude(NON_DEFAULT) boolean bot,
+      @Since(VERSION_1_6) @JsonInclude(NON_DEFAULT) @Id(required = false) long responsible)
       implements OperatorWrite {
+    /// Creates a command that names no responsible account.
+    public CreateAccount(
+        long time, RequestKey request, String username, String passwordHash, boolean bot) {
+      this(time, request, username, passwordHash, bot, 0);
+    }
+
     @Override
     public WritePolicy policy() {
       return WritePolicy.of(ADMINISTRATOR, Kind.CREATE_ACCOUNT, /* isReplayed= */ true);
+    }
+  }
+
+  /// Marks an account as a bot, or makes it ordinary again with `remove`.
+  ///
+  /// @param responsible the account that is responsible for it, or 0 to leave that as it is
+  @Since(VERSION_1_6)
+  record SetBot(
+      long time,
+      RequestKey request,
+      @JsonProperty("whom") @Id long account,
+      boolean remove,
+      @Id(required = false) long responsible)
+      implements OperatorWrite {
+    @Override
+    public WritePolicy policy() {
+      Kind kind = remove ? Kind.UNMARK_BOT : Kind.MARK_BOT;
+      return WritePolicy.of(ADMINISTRATOR_FOR_USER, kind, /* isReplayed= */ !remove)
+          .withAccount(account);
     }
   }
 
@@ -403,16 +453,24 @@ public sealed interface Command {
   ///
   /// @param messages whether [RemoveMessages] commands follow, for the audit log. The account may
   ///   then be deleted already
+  /// @param successor see [HandOver]; 0 for none
   @Since(VERSION_1_5)
   record RemoveAccount(
       long time,
       RequestKey request,
       @JsonProperty("whom") @Id long account,
       @Id(required = false) List<Long> rooms,
-      boolean messages)
+      boolean messages,
+      @Since(VERSION_1_6) @JsonInclude(NON_DEFAULT) @Id(required = false) long successor)
       implements OperatorWrite {
     public RemoveAccount {
       rooms = List.copyOf(rooms);
+    }
+
+    /// Creates a command without a successor.
+    public RemoveAccount(
+        long time, RequestKey request, long account, List<Long> rooms, boolean messages) {
+      this(time, request, account, rooms, messages, 0);
     }
 
     @Override
@@ -474,7 +532,8 @@ public sealed interface Command {
   /// of a guest who leaves, which makes the guest's name available again. In that case it is issued
   /// either by the guest's client or by the primary.
   ///
-  /// @param rooms the rooms to delete with it, if it is their owner and only member
+  /// @param rooms the rooms to delete with it, if it is their owner and only member, or was the
+  ///   last to leave them
   record DeleteAccount(
       long time,
       RequestKey request,

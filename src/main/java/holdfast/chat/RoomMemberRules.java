@@ -116,6 +116,18 @@ final class RoomMemberRules {
     return change.done();
   }
 
+  /// Makes `successor` an owner in place of `account`, after adding it if it is not a member.
+  void addSuccessor(ChatChange change, long room, long successor, long account) {
+    if (state.member(room, successor).isEmpty()) {
+      // One command can store only one read mark.
+      add(change, successor, room, false);
+    }
+    RoomMember member = state.member(room, successor).orElseThrow();
+    if (member.role() != RoomRole.OWNER) {
+      giveRole(change, member, RoomRole.OWNER, account);
+    }
+  }
+
   /// Promotes another member to owner in each room whose only owner is `account`. Called when that
   /// account has been disabled.
   void addOwners(ChatChange change, long account, RoomOwnership rule) {

@@ -14,6 +14,7 @@ import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.chat.model.RoomRole;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /// The rules for creating and deleting rooms, including groups and `#general`.
@@ -205,13 +206,18 @@ final class RoomRules {
         : delete(change, actor, room);
   }
 
-  /// Deletes those of `rooms` that the account owns, and in which it is alone.
+  /// Deletes those of `rooms` that the account owns and is alone in, and the empty private ones
+  /// that it was the last to leave.
   void deleteSolitary(ChatChange change, long account, List<Long> rooms) {
+    Set<Long> left = Set.copyOf(HandOver.roomsLeftLast(state, account));
     for (long room : rooms) {
-      if (state.member(room, account).isPresent()
-          && state.memberCount(room) == 1
-          && !members.awaitsMembers(room)) {
+      if (members.awaitsMembers(room)) {
+        continue;
+      }
+      if (state.member(room, account).isPresent() && state.memberCount(room) == 1) {
         deleteOwn(change, account, room);
+      } else if (left.contains(room) && state.memberCount(room) == 0) {
+        delete(change, account, room);
       }
     }
   }

@@ -2,7 +2,6 @@ package holdfast.command;
 
 import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.RemovedMessages;
-import holdfast.api.OkPayload.RoomState;
 import holdfast.api.UserAdmin;
 import holdfast.console.TextTable;
 import holdfast.operate.ExitStatus;
@@ -20,8 +19,14 @@ final class AccountDeletion {
   @Option(names = "--messages", description = "Also delete all its messages, files and reactions.")
   private boolean withMessages;
 
-  @Option(names = "--rooms", description = "Also delete the rooms that it owns and is alone in.")
+  @Option(
+      names = "--rooms",
+      description =
+          "Also delete the rooms that it owns and is alone in, and the empty private ones that it was the last to leave.")
   private boolean withRooms;
+
+  @Option(names = "--successor", paramLabel = "NAME", description = HandOverList.SUCCESSOR_HELP)
+  private Optional<String> successorName = Optional.empty();
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
@@ -30,27 +35,16 @@ final class AccountDeletion {
   int run(ConfiguredCommand command) throws Exception {
     String username = removal(UserCommand.account(name), Optional.empty(), true).username();
     RemovedMessages written;
-    List<RoomState> solitary;
+    Optional<String> successor = successorName.map(UserCommand::account);
+    HandOverList handOver;
     try (OperatorClient client = command.client()) {
       written =
           withMessages
               ? messages(client, username, true)
               : client.ask(removal(username, Optional.empty(), true), RemovedMessages.class);
-      solitary =
-          RoomCommand.rooms(client, "*").stream()
-              .filter(room -> room.members().usernames().equals(List.of(username)))
-              .filter(room -> room.owners().count() == 1)
-              .toList();
+      handOver = HandOverList.load(client, username, successor, /* isDeletion= */ true);
     }
-    for (RoomState room : solitary) {
-      command.printLine(
-          "%s is alone in %s, which has %s and is %s"
-              .formatted(
-                  username,
-                  room.room(),
-                  TextTable.count(room.messages(), "message"),
-                  withRooms ? "deleted too" : "kept; --rooms deletes it"));
-    }
+    handOver.lines(withRooms).forEach(command::printLine);
     String what =
         withMessages
             ? "%s and its %s".formatted(username, TextTable.count(written.messages(), "message"))
@@ -59,11 +53,11 @@ final class AccountDeletion {
         && !command.isConfirmed(username, "delete the account %s permanently".formatted(what))) {
       return ExitStatus.FAILED;
     }
-    List<String> rooms = withRooms ? solitary.stream().map(RoomState::room).toList() : List.of();
+    List<String> rooms = withRooms ? handOver.solitaryRooms() : List.of();
     try (OperatorClient client = command.client()) {
       client.ask(
           new UserAdmin.RemoveAccount(
-              OperatorClient.idempotentHeader(), username, rooms, withMessages),
+              OperatorClient.idempotentHeader(), username, rooms, withMessages, successor),
           OkPayload.Written.class);
       command.printLine("deleted the account " + username);
       if (withMessages) {

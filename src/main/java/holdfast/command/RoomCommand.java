@@ -40,7 +40,7 @@ final class RoomCommand extends ConfiguredCommand {
   }
 
   /// Returns all rooms whose names match `pattern`, ordered by name.
-  static List<RoomState> rooms(OperatorClient client, String pattern) throws Exception {
+  private static List<RoomState> rooms(OperatorClient client, String pattern) throws Exception {
     List<RoomState> rooms = new ArrayList<>();
     OkPayload.AllRooms page;
     do {

@@ -1,12 +1,15 @@
 package holdfast.command;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.UserAdmin;
+import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.Webhook;
+import holdfast.client.ChatException;
 import holdfast.config.ServerConfig;
 import holdfast.console.TerminalSanitizer;
 import holdfast.importexport.AccountExport;
@@ -55,6 +58,8 @@ final class UserCommand extends ConfiguredCommand {
 
   /// Number of accounts or invite codes requested per page.
   private static final int PAGE = 200;
+
+  private static final String RESPONSIBLE_HELP = "The person who is responsible for the bot.";
 
   static final String ONE_TIME =
       "It is valid for 24 hours, and can only be used to choose a new password or to link single sign-on.";
@@ -108,7 +113,7 @@ final class UserCommand extends ConfiguredCommand {
               HumanUnits.utc(account.created()),
               account.online() ? "online" : HumanUnits.utc(account.lastSeen()),
               signIn(account),
-              state(account));
+              botMark(account) + state(account));
           after = Optional.of(account.username());
         }
       } while (page.more());
@@ -126,6 +131,15 @@ final class UserCommand extends ConfiguredCommand {
     }
     return (account.sso() ? "single sign-on" : account.unclaimed() ? "claim link" : "password")
         + (account.exempt() ? ", exempt" : "");
+  }
+
+  private static String botMark(OkPayload.AccountState account) {
+    return account.kind().equals(AccountKind.BOT.mark())
+        ? account
+            .responsible()
+            .map(name -> "bot of " + name + ", ")
+            .orElse("bot without a responsible person, ")
+        : "";
   }
 
   private static String state(OkPayload.AccountState account) {
@@ -161,7 +175,7 @@ final class UserCommand extends ConfiguredCommand {
       throws Exception {
     String password = SpokenSecret.random();
     UserAdmin.ResetPassword request =
-        new UserAdmin.ResetPassword(header(), account(name), password);
+        new UserAdmin.ResetPassword(header(), account(name), password, false);
     String username = request.username();
     if (!bot) {
       return change(
@@ -202,12 +216,16 @@ final class UserCommand extends ConfiguredCommand {
       @Parameters(paramLabel = "NAME") String name,
       @Option(
               names = "--bot",
-              description = "For a program: its password is permanent, and it joins no room.")
-          boolean bot)
+              description =
+                  "For a program: it is marked as a bot, its password is permanent, and it joins no room.")
+          boolean bot,
+      @Option(names = "--responsible", paramLabel = "NAME", description = RESPONSIBLE_HELP)
+          Optional<String> responsible)
       throws Exception {
     String password = SpokenSecret.random();
     UserAdmin.CreateAccount request =
-        new UserAdmin.CreateAccount(header(), account(name), password, bot);
+        new UserAdmin.CreateAccount(
+            header(), account(name), password, bot, responsible.map(UserCommand::account));
     String username = request.username();
     if (!bot) {
       return change(
@@ -231,29 +249,67 @@ final class UserCommand extends ConfiguredCommand {
   @Command(
       description = {
         "Sign an account out, and prevent it from signing in.",
-        "Its messages are kept, and others can still write to it. Rooms in which it is the only owner get a new owner. "
-            + "Its webhooks are revoked for good: they are listed first, and at a terminal you are asked."
+        "Its messages are kept, and others can still write to it. Its rooms, webhooks and bots are listed first, with who gets each, "
+            + "and at a terminal you are asked. Without a successor, a room that has no other owner goes to a member, and the webhooks are revoked for good."
       })
   int disable(
       @Parameters(paramLabel = "NAME") String name,
+      @Option(names = "--successor", paramLabel = "NAME", description = HandOverList.SUCCESSOR_HELP)
+          Optional<String> successor,
       @Option(names = "--yes", description = "Do not ask for confirmation.") boolean yes)
       throws Exception {
-    UserAdmin.DisableAccount request = new UserAdmin.DisableAccount(header(), account(name));
+    UserAdmin.DisableAccount request =
+        new UserAdmin.DisableAccount(header(), account(name), successor.map(UserCommand::account));
     String username = request.username();
-    List<OkPayload.AccountWebhook> webhooks =
-        find(username).flatMap(OkPayload.AccountState::webhooks).orElse(List.of());
-    if (!webhooks.isEmpty()) {
-      printLine(
-          "Disabling %s revokes these webhooks for good. An owner of the room can create new ones."
-              .formatted(username));
-      webhooks.forEach(one -> printLine("  " + one.sender() + " in " + one.room().orElseThrow()));
-      // A script is not asked, because an account that stays enabled is the greater risk.
-      if (!yes && StandardOutput.isTerminal() && !isConfirmed("disable " + username)) {
-        return ExitStatus.FAILED;
+    boolean needsConfirmation = true;
+    try (OperatorClient client = client()) {
+      HandOverList handOver =
+          HandOverList.load(client, username, request.successor(), /* isDeletion= */ false);
+      handOver.lines(false).forEach(this::printLine);
+      needsConfirmation = handOver.hasLastingEffect();
+    } catch (ChatException.Rejected e) {
+      // Locking an account out must not wait for the end of an upgrade.
+      if (e.code() != ErrorCode.UNKNOWN_TYPE || successor.isPresent()) {
+        throw e;
       }
+      printLine(
+          "Any webhooks of %s stop for good. They cannot be listed until all servers are upgraded."
+              .formatted(username));
+    }
+    // A script is not asked, because an account that stays enabled is the greater risk.
+    if (needsConfirmation
+        && !yes
+        && StandardOutput.isTerminal()
+        && !isConfirmed("disable " + username)) {
+      return ExitStatus.FAILED;
     }
     return change(
         request, "%1$s is disabled; `user enable %1$s` enables it again".formatted(username));
+  }
+
+  @Command(
+      description = {
+        "Mark an existing account as a bot, or change who is responsible for a bot.",
+        "A bot is marked in every list, and never inherits a room. It keeps its password and its roles."
+      })
+  int bot(
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(names = "--responsible", paramLabel = "NAME", description = RESPONSIBLE_HELP)
+          Optional<String> responsible,
+      @Option(names = "--remove", description = "Make it an ordinary account again.")
+          boolean remove)
+      throws Exception {
+    UserAdmin.SetBot request =
+        new UserAdmin.SetBot(
+            header(), account(name), responsible.map(UserCommand::account), remove);
+    return change(
+        request,
+        request.username()
+            + (remove ? " is not a bot" : " is a bot")
+            + request
+                .responsible()
+                .map(who -> ", for which " + who + " is responsible")
+                .orElse(""));
   }
 
   @Command(
@@ -269,7 +325,7 @@ final class UserCommand extends ConfiguredCommand {
   @Command(
       description = {
         "Delete an account permanently. Its name stays taken.",
-        "Its messages and rooms are kept, unless you choose otherwise. Existing backups keep their copies. "
+        "Its rooms, webhooks and bots are listed first, with who gets each. Without a successor, the webhooks stop. Its messages and rooms are kept, unless you choose otherwise. Existing backups keep their copies. "
             + "If --messages is interrupted, run the command again."
       })
   int delete(@Mixin AccountDeletion deletion) throws Exception {

@@ -11,18 +11,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Offers a user who deletes their account to delete the rooms in which they are alone.
+/// Offers a user who deletes their account to delete the rooms in which they are alone, and the
+/// empty private ones that they were the last to leave.
 record SolitaryRooms(Screen screen, Output output, ChatClient client) {
   /// Returns the rooms that the user has named, or empty if the input has ended.
   Optional<List<String>> choose() {
-    List<String> rooms = load();
+    List<OkPayload.RoomInfo> offered = load();
+    List<String> rooms = offered.stream().map(OkPayload.RoomInfo::room).toList();
     if (rooms.isEmpty()) {
       return Optional.of(rooms);
     }
-    output.info("You are the only member of these rooms:");
-    for (String room : rooms) {
-      long messages = ChatClient.await(RoomSizes.messages(room, client::ask));
-      output.info("  " + room + ", " + TextTable.count(messages, "message"));
+    output.info("These rooms have no other member:");
+    for (OkPayload.RoomInfo one : offered) {
+      output.info(
+          "  "
+              + one.room()
+              + ", "
+              + (one.member()
+                  ? TextTable.count(
+                      ChatClient.await(RoomSizes.messages(one.room(), client::ask)), "message")
+                  : "which you were the last to leave"));
     }
     while (true) {
       output.info(
@@ -46,13 +54,15 @@ record SolitaryRooms(Screen screen, Output output, ChatClient client) {
         .toList();
   }
 
-  /// Returns the rooms that the user owns, and shares with no other member.
-  private List<String> load() {
+  /// Returns the rooms to offer. An empty private room is listed only to its last member.
+  private List<OkPayload.RoomInfo> load() {
     List<OkPayload.RoomInfo> all = new ArrayList<>();
     ChatClient.await(Listing.rooms("*").forEach(client::ask, page -> all.addAll(page.rooms())));
     return all.stream()
-        .filter(one -> one.member() && one.members() == 1 && isOwned(one.room()))
-        .map(OkPayload.RoomInfo::room)
+        .filter(one ->
+            one.member()
+                ? one.members() == 1 && isOwned(one.room())
+                : one.isPrivate() && one.members() == 0 && !one.invited())
         .toList();
   }
 

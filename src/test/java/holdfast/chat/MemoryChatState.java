@@ -94,6 +94,7 @@ public final class MemoryChatState implements ChatState {
   private final Map<Long, RoomOptions> roomOptions = new HashMap<>();
   private final Map<Long, ImportItem> importItems = new HashMap<>();
   private final Map<Long, Long> creators = new HashMap<>();
+  private final Map<Long, Long> responsibles = new HashMap<>();
   private final Map<Long, Long> archivers = new HashMap<>();
   private final Map<Long, Optional<Room.Keeper>> keepers = new HashMap<>();
   private final Map<Long, Boolean> guestsOnly = new HashMap<>();
@@ -182,6 +183,7 @@ public final class MemoryChatState implements ChatState {
     copy.roomOptions.putAll(roomOptions);
     copy.importItems.putAll(importItems);
     copy.creators.putAll(creators);
+    copy.responsibles.putAll(responsibles);
     copy.archivers.putAll(archivers);
     copy.keepers.putAll(keepers);
     copy.guestsOnly.putAll(guestsOnly);
@@ -227,6 +229,7 @@ public final class MemoryChatState implements ChatState {
         roomOptions,
         importItems,
         creators,
+        responsibles,
         archivers,
         keepers,
         guestsOnly,
@@ -347,6 +350,28 @@ public final class MemoryChatState implements ChatState {
   @Override
   public void setCreator(long bot, long creator) {
     insert(creators, bot, creator);
+  }
+
+  @Override
+  public void setResponsible(long bot, long responsible) {
+    put(responsibles, bot, responsible);
+  }
+
+  @Override
+  public List<Long> botsOf(long account) {
+    return responsibles.keySet().stream()
+        .filter(bot -> responsibles.get(bot) == account && !accounts.get(bot).isDeleted())
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public List<Long> roomsKeptBy(long account) {
+    return keepers.keySet().stream()
+        .filter(room ->
+            closedAt(room) == 0 && keeper(room).filter(one -> one.account() == account).isPresent())
+        .sorted()
+        .toList();
   }
 
   @Override

@@ -13,9 +13,12 @@ import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
 import holdfast.util.Cases;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 final class RoomOwnershipTest {
@@ -132,7 +135,7 @@ final class RoomOwnershipTest {
   }
 
   @Test
-  void randomCommandsKeepTheInvariant() {
+  void randomCommandsKeepTheInvariantAndMatchTheirPreview() {
     int promotions = 0;
     for (int seed = 0; seed < Cases.of(200); seed++) {
       RandomGenerator random = new SplittableRandom(seed);
@@ -151,14 +154,42 @@ final class RoomOwnershipTest {
       }
       for (int i = 0; i < 80; i++) {
         Command command = randomCommand(random, accounts, rooms);
+        Map<Long, Long> previewed = previewedOwners(command);
         var applied =
             OwnershipInvariant.check(chat.state, rooms, command, () -> chat.apply(command));
-        if (command instanceof Command.DisableAccount && !applied.events().isEmpty()) {
-          promotions += applied.events().size() - 1;
+        if (command instanceof Command.OperatorWrite && applied.outcome() instanceof Outcome.Done) {
+          assertEquals(previewed, newOwners(applied.events()), "seed " + seed + ", " + command);
+          promotions += previewed.size();
         }
       }
     }
-    assertTrue(promotions > 0, "disabling has promoted a member");
+    assertTrue(promotions > 0, "a hand-over has promoted a member");
+  }
+
+  /// Maps each room to the account that the preview says will become an owner.
+  private Map<Long, Long> previewedOwners(Command command) {
+    List<HandOver.RoomTransfer> rooms =
+        switch (command) {
+          case Command.DisableAccount c when c.disabled() ->
+              new HandOver(chat.state, c.account(), c.successor(), 0, false).rooms();
+          case Command.RemoveAccount c ->
+              new HandOver(chat.state, c.account(), c.successor(), 0, true).rooms();
+          default -> List.of();
+        };
+    return rooms.stream()
+        .filter(one -> one.owner() != 0 && !chat.state.owners(one.room()).contains(one.owner()))
+        .collect(Collectors.toMap(HandOver.RoomTransfer::room, HandOver.RoomTransfer::owner));
+  }
+
+  private static Map<Long, Long> newOwners(List<ChatEvent> events) {
+    Map<Long, Long> owners = new HashMap<>();
+    for (ChatEvent event : events) {
+      if (event instanceof ChatEvent.RoomChanged changed
+          && changed.detail().equals(new RoomChangeDetail.NewRole(RoomRole.OWNER))) {
+        owners.put(changed.room(), changed.account());
+      }
+    }
+    return owners;
   }
 
   private Command randomCommand(RandomGenerator random, List<Long> accounts, List<Long> rooms) {
@@ -172,11 +203,16 @@ final class RoomOwnershipTest {
       case 2 -> new Command.Invite(time, user, room, other);
       case 3, 4 ->
           new Command.SetRole(time, user, room, other, RoomRole.values()[random.nextInt(3)]);
-      case 5, 6 -> new Command.DisableAccount(time, chat.own(0), other, random.nextBoolean());
+      case 5 -> new Command.DisableAccount(time, chat.own(0), other, random.nextBoolean());
+      case 6 ->
+          random.nextBoolean()
+              ? new Command.SetBot(time, chat.own(0), other, random.nextBoolean(), 0)
+              : new Command.DisableAccount(time, chat.own(0), other, true, user.account());
       default ->
           random.nextBoolean()
               ? TestCommands.kick(time, user, room, other)
-              : new Command.RemoveAccount(time, chat.own(0), other, List.of(), false);
+              : new Command.RemoveAccount(
+                  time, chat.own(0), other, List.of(), false, random.nextInt(2) * user.account());
     };
   }
 }

@@ -39,9 +39,11 @@ final class AdministratorsTest {
       END_ACCOUNT_SESSION | {'username':'<target>','session':<session>}
       GIVE_ROOM | {'room':'#<target>','username':'<target>'}
       RESET_PASSWORD | {'username':'<target>','password':'kibomu-tasole'}
+      PREVIEW_HAND_OVER | {'username':'<target>'}
       DISABLE_ACCOUNT | {'username':'<target>'}
       ENABLE_ACCOUNT | {'username':'<target>'}
-      CREATE_ACCOUNT | {'username':'<target>-2','password':'kibomu-tasole'}
+      CREATE_ACCOUNT | {'username':'<target>-2','password':'kibomu-tasole','bot':true}
+      SET_BOT | {'username':'<target>-2','responsible':'<target>'}
       SET_REGISTRATION | {'registration':'guests'}
       ISSUE_INVITE_CODE | {'invite_code':'kibomu-tasole-refina'}
       ALL_INVITE_CODES | {}

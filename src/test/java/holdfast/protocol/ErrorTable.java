@@ -545,6 +545,12 @@ public final class ErrorTable {
       SET_RETENTION | operator | {'days':6} | BAD_REQUEST
       SET_RETENTION | operator | {} | BAD_REQUEST
 
+      PREVIEW_HAND_OVER | alice | {'username':'bob'} | FORBIDDEN
+      PREVIEW_HAND_OVER | operator | {'username':'bob','successor':'bob'} | BAD_REQUEST
+      PREVIEW_HAND_OVER | operator | {'username':'no-such'} | NO_SUCH_USER
+      SET_BOT | alice | {'username':'bob'} | FORBIDDEN
+      SET_BOT | operator | {'username':'bob','responsible':'alice','remove':true} | BAD_REQUEST
+      SET_BOT | operator | {'username':'gone'} | NO_SUCH_USER
       ALL_ROOMS | alice | {} | FORBIDDEN
       ALL_ROOMS | operator | {'limit':0} | BAD_REQUEST
       REMOVE_ROOM | alice | {'room':'#open'} | FORBIDDEN

@@ -53,6 +53,8 @@ final class EveryRequestAcrossFailoverTest {
           "GIVE_ROOM",
           "RETENTION",
           "SET_RETENTION",
+          "PREVIEW_HAND_OVER",
+          "SET_BOT",
           "ALL_ROOMS",
           "REMOVE_ROOM",
           "REMOVE_ACCOUNT",

@@ -56,6 +56,21 @@ final class AdminWorkload {
     this.random = random;
   }
 
+  /// Returns a hand-over to `self`, or a change of a bot. They need command version 6.
+  Draft handOver(long self) {
+    long other = knownIds.anyAccount(random).orElse(self);
+    int kind = random.nextInt(4);
+    return new Draft(
+        0,
+        "hand-over",
+        (time, key) ->
+            switch (kind) {
+              case 0 -> new Command.DisableAccount(time, key, other, true, self);
+              case 1 -> new Command.RemoveAccount(time, key, other, List.of(), false, self);
+              default -> new Command.SetBot(time, key, other, kind == 2, kind == 2 ? 0 : self);
+            });
+  }
+
   /// @param isMigrated whether the client's server has applied the migration to schema version 3
   Draft next(long self, boolean isMigrated) {
     drafts++;

@@ -397,7 +397,10 @@ final class Client {
       return request(0, "retention", key -> time -> new Command.SetRetention(time, key, ageMs));
     }
     if (made % 3 == 2 && hasVersion(Command.VERSION_1_1)) {
-      AdminWorkload.Draft draft = admin.next(self, hasVersion(Command.VERSION_1_2));
+      AdminWorkload.Draft draft =
+          made % 60 == 29 && hasVersion(Command.VERSION_1_6)
+              ? admin.handOver(self)
+              : admin.next(self, hasVersion(Command.VERSION_1_2));
       return request(
           draft.account(),
           draft.username(),

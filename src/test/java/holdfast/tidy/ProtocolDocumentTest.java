@@ -72,6 +72,7 @@ final class ProtocolDocumentTest {
           Map.entry("PINS", Set.of(OkPayload.SearchResults.class)),
           Map.entry("ACCOUNTS", Set.of(OkPayload.Accounts.class)),
           Map.entry("RETENTION", Set.of(OkPayload.Retention.class)),
+          Map.entry("PREVIEW_HAND_OVER", Set.of(OkPayload.HandOverPreview.class)),
           Map.entry("ALL_ROOMS", Set.of(OkPayload.AllRooms.class)),
           Map.entry("REMOVE_MESSAGES", Set.of(OkPayload.RemovedMessages.class)),
           Map.entry("FILE_USAGE", Set.of(OkPayload.FileUsage.class)),

@@ -106,6 +106,8 @@ final class RandomWrites {
       GIVE_ROOM {'room':'$room','username':'$user'}
       REMOVE_ROOM {'room':'$room'}
       REMOVE_ACCOUNT {'username':'$user','rooms':['$room'],'messages':$flag}
+      DISABLE_ACCOUNT {'username':'$user','successor':'$user'}
+      SET_BOT {'username':'$user','remove':$flag}
       REMOVE_MESSAGES {'username':'$user'}
       SET_RETENTION {'days':7}
       ANNOUNCE {'text':'news $n'}

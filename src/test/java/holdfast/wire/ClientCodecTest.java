@@ -240,7 +240,8 @@ class ClientCodecTest {
                     false,
                     false,
                     Optional.empty(),
-                    Optional.empty())),
+                    Optional.empty(),
+                    none())),
             false),
         new OkPayload.Existence(true),
         new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.of(3)),
@@ -388,6 +389,18 @@ class ClientCodecTest {
 
   private static Stream<OkPayload> moreOperatorsPayloads() {
     return Stream.of(
+        new OkPayload.HandOverPreview(
+            List.of(
+                new OkPayload.HandOverItem(
+                    OkPayload.HandOverItem.Type.ROOM,
+                    Optional.of("#r"),
+                    none(),
+                    Optional.of("anna"),
+                    false,
+                    Optional.of(3L))),
+            2,
+            1,
+            Optional.of(200L)),
         new OkPayload.AllRooms(
             List.of(
                 new OkPayload.RoomState(
@@ -619,7 +632,8 @@ class ClientCodecTest {
                     false,
                     false,
                     Optional.empty(),
-                    Optional.empty())),
+                    Optional.empty(),
+                    none())),
             false),
         new OkPayload.Members(
             List.of(new OkPayload.MemberInfo("anna", "member", true, true)),
@@ -827,6 +841,8 @@ class ClientCodecTest {
             "CREATE_ADMINISTRATOR",
             "SET_REGISTRATION",
             "SET_READ_ONLY",
+            "PREVIEW_HAND_OVER",
+            "SET_BOT",
             "ALL_ROOMS",
             "REMOVE_ROOM",
             "REMOVE_ACCOUNT",

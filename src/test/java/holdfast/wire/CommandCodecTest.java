@@ -274,6 +274,11 @@ public class CommandCodecTest {
         new Command.DeleteAccount(TIME, BY_ALICE, new Digest(7, -8), List.of(LARGE_ID)),
         new Command.RemoveRoom(TIME, BY_OPERATOR, LARGE_ID),
         new Command.RemoveAccount(TIME, BY_OPERATOR, 9, List.of(LARGE_ID), true),
+        new Command.RemoveAccount(TIME, BY_OPERATOR, 9, List.of(), false, 7),
+        new Command.DisableAccount(TIME, BY_OPERATOR, 9, true, 7),
+        new Command.CreateAccount(TIME, BY_OPERATOR, "bob", "$argon2id$", true, 7),
+        new Command.ResetPassword(TIME, BY_OPERATOR, 9, "$argon2id$", true),
+        new Command.SetBot(TIME, BY_OPERATOR, 9, false, 7),
         new Command.RemoveMessages(TIME, BY_OPERATOR, 9, ConversationId.room(3), List.of(LARGE_ID)),
         new Command.ImportAccount(
             TIME, BY_OPERATOR, 1, 2, "bob", "Bob", "bob", true, false, Optional.empty()),

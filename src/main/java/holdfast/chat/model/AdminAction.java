@@ -28,6 +28,9 @@ public record AdminAction(
     RESET_PASSWORD,
     DISABLE_ACCOUNT,
     ENABLE_ACCOUNT,
+    /// An account was marked as a bot, or got another responsible person, whom `detail` names.
+    MARK_BOT,
+    UNMARK_BOT,
     END_SESSION,
     APPOINT_ADMINISTRATOR,
     DISMISS_ADMINISTRATOR,
@@ -55,7 +58,7 @@ public record AdminAction(
     DELETE_ROOM,
     /// An account was deleted. `detail` is `with messages` if its messages were to go, too.
     DELETE_ACCOUNT,
-    /// `account` became an owner of `room`, because its only owner was disabled. Never stored.
+    /// `account` became an owner of `room`, because an owner was disabled or deleted. Never stored.
     PROMOTE_OWNER
   }
 }

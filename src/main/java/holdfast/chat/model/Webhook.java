@@ -9,7 +9,7 @@ import java.util.Optional;
 ///
 /// @param account the bot account that appears as the sender of the webhook's messages; webhooks
 ///   with the same name share this account
-/// @param by the room owner who created the webhook
+/// @param by the room owner who created the webhook, or took it over as a successor
 /// @param used the time of the webhook's last message, or 0 if it has never posted
 public record Webhook(Digest secret, long room, long account, long by, long used) {
   /// The suffix of a webhook account's name. It is not valid in a username, so users cannot
@@ -51,6 +51,10 @@ public record Webhook(Digest secret, long room, long account, long by, long used
   /// Returns whether this webhook has been revoked. See [#revoked].
   public boolean isRevoked() {
     return secret.low() == 0;
+  }
+
+  public Webhook handedTo(long successor) {
+    return new Webhook(secret, room, account, successor, used);
   }
 
   public Webhook usedAt(long time) {

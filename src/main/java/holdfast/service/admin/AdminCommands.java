@@ -38,9 +38,15 @@ final class AdminCommands {
               UNSTAMPED,
               key,
               names.account(reset.username()),
-              hasher.hash(reset.password(), HASHING_ORIGIN));
+              hasher.hash(reset.password(), HASHING_ORIGIN),
+              reset.bot());
       case UserAdmin.DisableAccount disable ->
-          new Command.DisableAccount(UNSTAMPED, key, names.account(disable.username()), true);
+          new Command.DisableAccount(
+              UNSTAMPED,
+              key,
+              names.account(disable.username()),
+              true,
+              accountOrNone(names, disable.successor()));
       case UserAdmin.EnableAccount enable ->
           new Command.DisableAccount(UNSTAMPED, key, names.account(enable.username()), false);
       case UserAdmin.EndAccountSession end ->
@@ -52,7 +58,15 @@ final class AdminCommands {
               key,
               create.username(),
               hasher.hash(create.password(), HASHING_ORIGIN),
-              create.bot());
+              create.bot(),
+              accountOrNone(names, create.responsible()));
+      case UserAdmin.SetBot set ->
+          new Command.SetBot(
+              UNSTAMPED,
+              key,
+              names.account(set.username()),
+              set.remove(),
+              accountOrNone(names, set.responsible()));
       case UserAdmin.CreateAdministrator create ->
           new Command.CreateAdministrator(
               UNSTAMPED, key, create.username(), hasher.hash(create.password(), HASHING_ORIGIN));
@@ -93,11 +107,18 @@ final class AdminCommands {
               key,
               names.account(remove.username()),
               names.existingRooms(remove.rooms()),
-              remove.messages());
+              remove.messages(),
+              accountOrNone(names, remove.successor()));
       case UserAdmin.RemoveFiles remove -> new Command.RemoveFiles(UNSTAMPED, key, remove.files());
       case UserAdmin.Announce announce ->
           new Command.Announce(UNSTAMPED, key, announce.text(), announce.seconds());
     };
+  }
+
+  /// Returns the id of the account, or 0 if no name is given.
+  static long accountOrNone(NameResolver names, Optional<String> username)
+      throws RequestRejectedException {
+    return username.isPresent() ? names.account(username.get()) : 0;
   }
 
   /// Returns the id of the room for a new invite code, or 0 if the code belongs to no room.

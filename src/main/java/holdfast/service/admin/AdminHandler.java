@@ -74,6 +74,7 @@ public final class AdminHandler {
   private final AdminCommands commands;
   private final RetentionRequests retention;
   private final DeletionRequests deletions;
+  private final HandOverRequests handOvers;
   private final FileRequests storage;
   private final ImportRequests imports;
   private final SecureRandom random = new SecureRandom();
@@ -116,7 +117,9 @@ public final class AdminHandler {
     this.retention = new RetentionRequests(consistency, store.reads(), views);
     this.users = new UserRequests(consistency, store.reads(), clients.names(), clients.presence());
     this.writes = writes;
-    this.commands = new AdminCommands(new NameResolver(clients.names(), store.reads()), hasher);
+    NameResolver names = new NameResolver(clients.names(), store.reads());
+    this.commands = new AdminCommands(names, hasher);
+    this.handOvers = new HandOverRequests(consistency, store.reads(), names);
   }
 
   public OkPayload handle(ClientConnection connection, ClientRequest.Operator request)
@@ -174,6 +177,7 @@ public final class AdminHandler {
       case UserAdmin.AccountSessions sessions -> users.sessions(by, sessions);
       case UserAdmin.AllInviteCodes codes -> users.inviteCodes(by, codes);
       case UserAdmin.AdminActions actions -> users.actions(by, actions);
+      case UserAdmin.PreviewHandOver preview -> handOvers.preview(by, preview);
       case UserAdmin.AllRooms rooms -> deletions.rooms(by, rooms);
       case UserAdmin.RemoveMessages remove -> deletions.removeMessages(connection, remove);
       case UserAdmin.Retention preview -> retention.preview(preview);

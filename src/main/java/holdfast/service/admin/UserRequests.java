@@ -115,7 +115,8 @@ final class UserRequests {
             .filter(named -> named.username().equals(pattern))
             .map(named -> webhooks(by, named.id()))
             .filter(found -> !found.isEmpty()),
-        /* kind= */ account.kind().mark());
+        /* kind= */ account.kind().mark(),
+        /* responsible= */ row.responsible());
   }
 
   /// Returns the working webhooks that `creator` has created, as `by` may see them.

@@ -92,12 +92,26 @@ public final class AuditLog {
     return request instanceof UserAdmin.Change && code.retry() && code != ErrorCode.TIMEOUT;
   }
 
+  private static String naming(String role, Optional<String> username) {
+    return username.map(name -> ", " + role + " " + name).orElse("");
+  }
+
   /// Describes the request, without secrets. Returns empty for requests that are not logged, such
   /// as later pages of a listing.
   private static Optional<String> description(ClientRequest.Operator request) {
     return switch (request) {
       case UserAdmin.ResetPassword r -> Optional.of("reset the password of " + r.username());
-      case UserAdmin.DisableAccount r -> Optional.of("disable account " + r.username());
+      case UserAdmin.DisableAccount r ->
+          Optional.of("disable account " + r.username() + naming("successor", r.successor()));
+      case UserAdmin.PreviewHandOver r ->
+          r.after().isPresent()
+              ? Optional.empty()
+              : Optional.of("preview the hand-over of " + r.username());
+      case UserAdmin.SetBot r ->
+          Optional.of(
+              (r.remove() ? "unmark bot " : "mark bot ")
+                  + r.username()
+                  + naming("responsible", r.responsible()));
       case UserAdmin.EnableAccount r -> Optional.of("enable account " + r.username());
       case UserAdmin.AccountSessions r -> Optional.of("list the sessions of " + r.username());
       case UserAdmin.EndAccountSession r ->
@@ -131,7 +145,8 @@ public final class AuditLog {
       case UserAdmin.AllRooms r ->
           r.after().isPresent() ? Optional.empty() : Optional.of("list rooms");
       case UserAdmin.RemoveRoom r -> Optional.of("delete room " + r.room());
-      case UserAdmin.RemoveAccount r -> Optional.of("delete account " + r.username());
+      case UserAdmin.RemoveAccount r ->
+          Optional.of("delete account " + r.username() + naming("successor", r.successor()));
       case UserAdmin.RemoveMessages r ->
           r.after().isPresent() || r.countOnly()
               ? Optional.empty()

@@ -1,6 +1,8 @@
 package holdfast.storage.chat;
 
+import holdfast.chat.HandOver;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.sqlite.Sqlite;
@@ -9,6 +11,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The queries for operators and administrators: the list of accounts, and the audit log.
 public final class AdminReads {
@@ -22,7 +25,11 @@ public final class AdminReads {
 
   /// An entry in the list of accounts. `name` is the real name, which is included even if the
   /// account is disabled.
-  public record AccountRow(Account account, Optional<String> name, boolean administrator) {}
+  public record AccountRow(
+      Account account,
+      Optional<String> name,
+      boolean administrator,
+      Optional<String> responsible) {}
 
   public AdminReads(Sqlite main) {
     this.main = main;
@@ -39,9 +46,21 @@ public final class AdminReads {
     ChatRows rows = new ChatRows(main);
     return new Page<>(
         page.items().stream()
-            .map(one -> new AccountRow(one, realName(one.id()), rows.isAdministrator(one.id())))
+            .map(one ->
+                new AccountRow(
+                    one, realName(one.id()), rows.isAdministrator(one.id()), responsible(one)))
             .toList(),
         page.more());
+  }
+
+  /// Returns who is responsible for a bot, unless that account has been disabled or deleted since.
+  private Optional<String> responsible(Account account) {
+    if (account.kind() != AccountKind.BOT) {
+      return Optional.empty();
+    }
+    long id =
+        main.query("SELECT responsible FROM account WHERE id = ?").with(account.id()).number();
+    return new ChatRows(main).account(id).filter(HandOver::mayTakeOver).map(Account::username);
   }
 
   private Optional<String> realName(long account) {
@@ -79,7 +98,11 @@ public final class AdminReads {
   private List<AdminAction> consequences(AdminAction action) {
     return switch (action.kind()) {
       case DISABLE_ACCOUNT -> fromRoomEvents(action, "ROLE", AdminAction.Kind.PROMOTE_OWNER);
-      case DELETE_ACCOUNT -> fromRoomEvents(action, "CLOSED", AdminAction.Kind.DELETE_ROOM);
+      case DELETE_ACCOUNT ->
+          Stream.concat(
+                  fromRoomEvents(action, "ROLE", AdminAction.Kind.PROMOTE_OWNER).stream(),
+                  fromRoomEvents(action, "CLOSED", AdminAction.Kind.DELETE_ROOM).stream())
+              .toList();
       default -> List.of();
     };
   }

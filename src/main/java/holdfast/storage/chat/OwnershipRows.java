@@ -2,8 +2,11 @@ package holdfast.storage.chat;
 
 import holdfast.chat.OwnershipState;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
+import holdfast.chat.model.Webhook;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +33,67 @@ final class OwnershipRows implements OwnershipState {
   @Override
   public Optional<Account> account(long id) {
     return rows.account(id);
+  }
+
+  @Override
+  public List<Long> botsOf(long account) {
+    return main.query(
+            "SELECT id FROM account WHERE responsible = ? AND responsible <> 0 AND deleted = 0 ORDER BY id")
+        .with(account)
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
+  public Optional<Room> room(long id) {
+    return rows.room(id);
+  }
+
+  @Override
+  public RoomOptions roomOptions(long room) {
+    return rows.roomOptions(room);
+  }
+
+  @Override
+  public Optional<Room.Keeper> keeper(long room) {
+    return main.query("SELECT keeper, keeper_role FROM room WHERE id = ? AND keeper <> 0")
+        .with(room)
+        .first(row -> new Room.Keeper(row.getLong(1), ChatRows.roleOf(row.getInt(2))));
+  }
+
+  @Override
+  public List<Long> roomsKeptBy(long account) {
+    return main.query(
+            "SELECT id FROM room WHERE keeper = ? AND keeper <> 0 AND closed = 0 ORDER BY id")
+        .with(account)
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
+  public Optional<RoomMember> member(long room, long account) {
+    return rows.member(room, account);
+  }
+
+  @Override
+  public int memberCount(long room) {
+    return Math.toIntExact(
+        main.query("SELECT coalesce((SELECT members FROM room WHERE id = ?), 0)")
+            .with(room)
+            .number());
+  }
+
+  @Override
+  public List<Long> roomsOf(long account) {
+    return rows.roomsOf(account);
+  }
+
+  @Override
+  public boolean isBanned(long room, long account) {
+    return rows.isBanned(room, account);
+  }
+
+  @Override
+  public List<Webhook> webhooks(long room) {
+    return rows.webhooks(room);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package holdfast.storage.chat;
 
+import holdfast.chat.OwnershipState;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.sqlite.Sqlite;
 
@@ -39,6 +40,10 @@ public final class ReadView {
 
   public RoomReads rooms() {
     return new RoomReads(main, index);
+  }
+
+  public OwnershipState ownership() {
+    return new OwnershipRows(main);
   }
 
   public FileRows files() {

@@ -421,6 +421,16 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public void setResponsible(long bot, long responsible) {
+    updateOneRow(updateAccount(bot, "responsible = ?2").set(2, responsible));
+  }
+
+  @Override
+  public List<Long> botsOf(long account) {
+    return ownership.botsOf(account);
+  }
+
+  @Override
   public void setInvited(long account) {
     updateOneRow(updateAccount(account, "uninvited = 0"));
   }
@@ -783,9 +793,12 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public Optional<Room.Keeper> keeper(long room) {
-    return main.query("SELECT keeper, keeper_role FROM room WHERE id = ? AND keeper <> 0")
-        .with(room)
-        .first(row -> new Room.Keeper(row.getLong(1), ChatRows.roleOf(row.getInt(2))));
+    return ownership.keeper(room);
+  }
+
+  @Override
+  public List<Long> roomsKeptBy(long account) {
+    return ownership.roomsKeptBy(account);
   }
 
   @Override
@@ -1055,7 +1068,7 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public int memberCount(long room) {
-    return count("SELECT coalesce((SELECT members FROM room WHERE id = ?), 0)", room);
+    return ownership.memberCount(room);
   }
 
   @Override

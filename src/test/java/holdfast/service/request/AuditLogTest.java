@@ -45,7 +45,7 @@ final class AuditLogTest {
 
   @Test
   void rejectionIsNotLoggedOnlyIfItHadNoEffectAndIsRetried() {
-    var user = new UserAdmin.DisableAccount(RequestHeader.PLAIN, "bob");
+    var user = new UserAdmin.DisableAccount(RequestHeader.PLAIN, "bob", Optional.empty());
     assertTrue(AuditLog.isRetried(user, ErrorCode.NO_PRIMARY));
     assertFalse(AuditLog.isRetried(user, ErrorCode.TIMEOUT));
     assertFalse(AuditLog.isRetried(user, ErrorCode.NO_SUCH_USER));
@@ -75,7 +75,7 @@ final class AuditLogTest {
     when(administrator.origin()).thenReturn("192.0.2.1");
     ClientConnection operator = mock(ClientConnection.class);
     when(operator.origin()).thenReturn("127.0.0.1");
-    var user = new UserAdmin.DisableAccount(RequestHeader.PLAIN, "bob");
+    var user = new UserAdmin.DisableAccount(RequestHeader.PLAIN, "bob", Optional.empty());
     try (LogLines lines = new LogLines(AuditLog.class)) {
       for (int i = 0; i < 900; i++) {
         assertThrows(
@@ -84,7 +84,7 @@ final class AuditLogTest {
                 AuditLog.runAndLog(
                     administrator,
                     "administrator anna",
-                    new UserAdmin.DisableAccount(RequestHeader.PLAIN, "root"),
+                    new UserAdmin.DisableAccount(RequestHeader.PLAIN, "root", Optional.empty()),
                     () -> {
                       throw new RequestRejectedException(ErrorCode.FORBIDDEN, "no");
                     }));
