@@ -56,10 +56,12 @@ export async function countMessages(room) {
   return Math.max(0, (conversationOf(client.state, room)?.lastSeq ?? 0) - expired - (rooms[0]?.deleted_messages ?? 0));
 }
 
-/** Resolves to the rooms with messages that the user owns and is alone in. */
+/** Resolves to the rooms with messages that the user owns and is alone in, or was the last to leave. */
 async function solitaryRooms() {
   const found = [];
-  for (const { room, member, members } of await loadRooms(null, Infinity)) {
+  for (const { room, member, members, invited, private: isPrivate } of await loadRooms(null, Infinity)) {
+    // An empty private room is listed only to its last member.
+    if (isPrivate && members === 0 && !invited) found.push({ room, messages: null });
     const lastSeq = conversationOf(client.state, room)?.lastSeq;
     if (!member || members > 1 || !lastSeq) continue;
     const [own, messages] = await Promise.all([client.request('MEMBERS', { room, limit: 1 }), countMessages(room)]);
@@ -70,16 +72,16 @@ async function solitaryRooms() {
 
 /** Checkboxes named `rooms`, for the rooms that can be deleted with the account. */
 export function SolitaryRooms() {
-  const [rooms, setRooms] = useState(/** @type {{ room: string, messages: number }[]} */ ([]));
+  const [rooms, setRooms] = useState(/** @type {{ room: string, messages: number | null }[]} */ ([]));
   useEffect(() => void attempt(solitaryRooms().then(setRooms)), []);
   return (
     rooms.length > 0 &&
     html`
     <fieldset>
-      <legend>You are alone in these rooms</legend>
+      <legend>These rooms have no other member</legend>
       ${rooms.map(({ room, messages }) => html`
         <label key=${room} class="switch"><input type="checkbox" name="rooms" value=${room} /><span>Delete <bdi>${title(room)}</bdi>
-          ${' '}too<small>${count(messages, 'message')}</small></span></label>`)}
+          ${' '}too<small>${messages === null ? 'You were the last to leave it' : count(messages, 'message')}</small></span></label>`)}
     </fieldset>`
   );
 }

@@ -23,7 +23,7 @@ import { hasMouse } from './viewport.js';
 const LISTED_MS = 2_000;
 
 const DELETED_WITH_ACCOUNT =
-  'Your notes to yourself are deleted, and so are your direct messages with deleted accounts. Other messages stay.';
+  'Your notes to yourself are deleted, and so are your direct messages with deleted accounts. Other messages stay. Your webhooks stop.';
 const GUEST_ROOMS = 'A room that only guests have used is deleted when the last of them leaves.';
 
 const THEMES = { system: 'System', light: 'Light', dark: 'Dark' };

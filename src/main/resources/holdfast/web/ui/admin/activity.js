@@ -5,10 +5,14 @@ import { usePages } from '../panel.js';
 import { count } from '../parts.js';
 import { full } from '../time.js';
 
+const aside = detail => (detail ? ` (${detail})` : '');
+
 const MESSAGES = {
-  create_account: ({ username }) => `created the account ${username}`,
+  create_account: ({ username, detail }) => `created the account ${username}${aside(detail)}`,
   reset_password: ({ username }) => `reset the password of ${username}`,
-  disable_account: ({ username }) => `disabled ${username}`,
+  disable_account: ({ username, detail }) => `disabled ${username}${aside(detail)}`,
+  mark_bot: ({ username, detail }) => `marked ${username} as a bot${aside(detail)}`,
+  unmark_bot: ({ username }) => `made the bot ${username} an ordinary account`,
   enable_account: ({ username }) => `enabled ${username}`,
   end_session: ({ username }) => `signed out a device of ${username}`,
   appoint_administrator: ({ username }) => `made ${username} an administrator`,
@@ -17,11 +21,10 @@ const MESSAGES = {
   issue_invite_code: ({ detail }) => `created an invitation for ${detail} ${detail === '1' ? 'person' : 'people'}`,
   end_invite_code: () => 'withdrew an invitation',
   give_room: ({ username, room }) => `made ${username} an owner of ${room ?? 'a private room'}`,
-  promote_owner: ({ username, room }) =>
-    `disabled the only owner of ${room ?? 'a private room'}, so ${username} became one`,
+  promote_owner: ({ username, room }) => `handed ${room ?? 'a private room'} over to ${username}`,
   delete_room: ({ room, detail }) =>
     `deleted ${room ?? 'a private room'}${detail ? ` with ${count(Number(detail), 'message')}, counting deleted ones` : ''}`,
-  delete_account: ({ username, detail }) => `deleted the account ${username}${detail ? ', with its messages' : ''}`,
+  delete_account: ({ username, detail }) => `deleted the account ${username}${aside(detail)}`,
   announce: ({ detail }) => `announced “${detail}”`,
   remove_files: ({ detail }) => `deleted ${detail} ${detail === '1' ? 'file' : 'files'}`,
   set_retention: ({ detail }) => (detail === '0' ? 'turned retention off' : `set retention to ${detail} days`),

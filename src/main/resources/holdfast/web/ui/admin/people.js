@@ -6,8 +6,10 @@ import { adminAddress } from '../address.js';
 import { errorMessage } from '../client.js';
 import { usePages, useRequest, useSubmit } from '../panel.js';
 import { Avatar, Names } from '../parts.js';
+import { PersonForm } from '../people.js';
 import { relativeTime } from '../time.js';
 import { change } from './change.js';
+import { Access } from './hand-over.js';
 import { Secret } from './parts.js';
 
 const CONSONANTS = 'bdfghjkmnprstvwz';
@@ -22,7 +24,8 @@ function oneTimePassword() {
   return syllables.join('').match(/.{6}/g).join('-');
 }
 
-const OneTimePassword = ({ username, password }) =>
+const NewPassword = ({ username, password, bot }) =>
+  bot ? html`<${Secret} key=${password} label="Password" value=${password}>The bot signs in as ${username} with it. It is shown only once.<//>` :
   html`<${Secret} key=${password} label="One-time password" value=${password}>Give it to ${username}, who signs in with it within 24 hours and
     chooses a new one. It is shown only once.<//>`;
 
@@ -31,6 +34,8 @@ function status(account) {
   if (account.unclaimed) return 'Imported, not claimed yet';
   if (account.one_time_password) return 'Has a one-time password';
   const seen = account.online ? 'online' : `seen ${relativeTime(account.last_seen)}`;
+  if (account.kind === 'bot')
+    return `${account.responsible ? `Bot of ${account.responsible}` : 'Bot without a responsible person'}, ${seen}`;
   return `${account.administrator ? 'Administrator' : account.guest ? 'Guest' : 'Member'}, ${seen}`;
 }
 
@@ -76,8 +81,10 @@ function Accounts() {
 
 function NewAccount({ onCreated }) {
   const [created, setCreated] = useState(null);
+  const [isBot, setBot] = useState(false);
   const submit = useSubmit(async form => {
-    const account = { username: form.elements.username.value.trim().toLowerCase(), password: oneTimePassword() };
+    const username = form.elements.username.value.trim().toLowerCase();
+    const account = { username, password: oneTimePassword(), bot: isBot || undefined };
     if (!(await change('CREATE_ACCOUNT', account))) return;
     form.reset();
     setCreated(account);
@@ -91,7 +98,8 @@ function NewAccount({ onCreated }) {
           autocapitalize="none" autocomplete="off" spellcheck=${false} />
         <button class="button">Create</button>
       </form>
-      ${created && html`<${OneTimePassword} ...${created} />`}
+      <label class="switch"><input type="checkbox" checked=${isBot} onChange=${event => setBot(event.target.checked)} /><span>For a bot<small>Its password is permanent, it joins no room, and you are responsible for it.</small></span></label>
+      ${created && html`<${NewPassword} ...${created} />`}
     </section>`;
 }
 
@@ -106,25 +114,26 @@ function Person({ username }) {
       ${account.sso && html`<p class="hint">This account uses single sign-on. Its password is reset at the provider.</p>`}
       ${account.exempt && html`<p class="hint">Only an operator can reset the password of an exempt account.</p>`}
       ${account.unclaimed && html`<p class="hint">This account has no password yet. Ask an operator for its claim link.</p>`}
-      ${!account.guest && !account.sso && !account.exempt && !account.unclaimed && html`<${Password} username=${account.username} onChanged=${reload} />`}
+      ${!account.guest && !account.sso && !account.exempt && !account.unclaimed && html`<${Password} username=${account.username} bot=${account.kind === 'bot' || undefined} onChanged=${reload} />`}
+      ${account.kind === 'bot' && html`<${Responsible} account=${account} onChanged=${reload} />`}
       <${Devices} account=${account} />
-      <${Access} key=${account.disabled} account=${account} onChanged=${reload} />`}`;
+      <${Access} key=${`${username} ${account.disabled}`} account=${account} onChanged=${reload} />`}`;
 }
 
-function Password({ username, onChanged }) {
+function Password({ username, bot, onChanged }) {
   const [password, setPassword] = useState(null);
   const reset = async () => {
     const next = oneTimePassword();
-    if (!(await change('RESET_PASSWORD', { username, password: next }))) return;
+    if (!(await change('RESET_PASSWORD', { username, password: next, bot }))) return;
     setPassword(next);
     onChanged();
   };
   return html`
     <section>
       <h3>Password</h3>
-      ${password ? html`<${OneTimePassword} username=${username} password=${password} />` : html`
+      ${password ? html`<${NewPassword} username=${username} password=${password} bot=${bot} />` : html`
         <${ConfirmButton} label="Reset the password" run=${reset}
-          question="This signs ${username} out everywhere. The one-time password gives you access to the account, so ${username} gets a permanent notice that you reset it." />`}
+          question=${`This signs ${username} out everywhere. The ${bot ? 'new' : 'one-time'} password gives you access to the account, so ${username} gets a permanent notice that you reset it.`} />`}
     </section>`;
 }
 
@@ -147,16 +156,16 @@ function Devices({ account }) {
     </section>`;
 }
 
-function Access({ account: { username, disabled, guest, webhooks = [] }, onChanged }) {
-  const names = webhooks.map(({ sender, room }) => `${sender} in ${room ?? 'a private room'}`).join(', ');
-  const revoked = names && ` These webhooks stop for good: ${names}.`;
-  const run = () => change(disabled ? 'ENABLE_ACCOUNT' : 'DISABLE_ACCOUNT', { username }).then(onChanged);
+function Responsible({ account: { username, responsible }, onChanged }) {
+  const choose = async name => {
+    const isDone = await change('SET_BOT', { username, responsible: name });
+    if (isDone) onChanged();
+    return isDone;
+  };
   return html`
     <section>
-      <h3>Access</h3>
-      ${disabled ? html`<button type="button" class="button" onClick=${run}>Enable the account</button>` : html`
-        <${ConfirmButton} label="Disable the account" run=${run}
-          question=${guest ? `${username} is signed out. A guest’s account is then deleted, and so is a room that only guests have used, once it is empty.`
-            : `${username} is signed out, and cannot sign in until the account is enabled. Messages stay.${revoked}`} />`}
+      <h3>Responsible person</h3>
+      <p class="hint">${responsible ?? 'Nobody'} is responsible for this bot.</p>
+      <${PersonForm} label="Name of the responsible person" action="Choose" run=${choose} />
     </section>`;
 }
