@@ -129,8 +129,15 @@ final class LeaveTest {
         create(fay, room, "text");
       }
       gil.ok("JOIN_ROOM", "{'room':'#fay-team'}");
-      console.type("/delete-account " + user.name(), user.name(), "#fay-team", "fay-diary");
+      fay.ok("CREATE_ROOM", "{'room':'#fay-left','private':true}");
+      fay.ok("SEND", "{'to':'#fay-left','text':'text'}");
+      fay.ok("LEAVE_ROOM", "{'room':'#fay-left'}");
+      console.type(
+          "/delete-account " + user.name(), user.name(), "#fay-team", "fay-diary fay-left");
       assertMentions(console.await("was deleted"), "#fay-diary, 1 message", "Not in the list");
+      try (RawClient operator = servers.operator(1)) {
+        assertEquals(0, operator.ok("ALL_ROOMS", "{'pattern':'fay-left'}").path("rooms").size());
+      }
       assertEquals(List.of("#fay-notes", "#fay-team"), rooms(gil, "#fay-*"));
     }
   }
