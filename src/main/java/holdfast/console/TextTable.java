@@ -3,7 +3,6 @@ package holdfast.console;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.api.TermText;
-import holdfast.chat.model.AccountKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +30,7 @@ public final class TextTable {
   }
 
   /// Returns the text that follows the name of an account that is not ordinary.
-  static String mark(Optional<AccountKind> kind) {
+  static String mark(Optional<? extends Enum<?>> kind) {
     return kind.map(one -> " (" + one.name().toLowerCase(Locale.ROOT) + ")").orElse("");
   }
 

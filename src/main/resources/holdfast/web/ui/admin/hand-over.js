@@ -62,7 +62,7 @@ export function Access({ account, onChanged }) {
       setPreview(await loadPreview(username, successor));
       return true;
     } catch (error) {
-      toast(errorMessage(error));
+      toast(errorMessage(/** @type {Error} */ (error)));
       return false;
     }
   };

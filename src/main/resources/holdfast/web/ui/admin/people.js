@@ -25,8 +25,9 @@ function oneTimePassword() {
 }
 
 const NewPassword = ({ username, password, bot }) =>
-  bot ? html`<${Secret} key=${password} label="Password" value=${password}>The bot signs in as ${username} with it. It is shown only once.<//>` :
-  html`<${Secret} key=${password} label="One-time password" value=${password}>Give it to ${username}, who signs in with it within 24 hours and
+  bot
+    ? html`<${Secret} key=${password} label="Password" value=${password}>The bot signs in as ${username} with it. It is shown only once.<//>`
+    : html`<${Secret} key=${password} label="One-time password" value=${password}>Give it to ${username}, who signs in with it within 24 hours and
     chooses a new one. It is shown only once.<//>`;
 
 function status(account) {
