@@ -42,7 +42,7 @@ function HandOver({ username, preview, choose }) {
   const knowsSecrets = items.some(({ type, to }) => type === 'bot' || (type === 'webhook' && to));
   return html`
     <ul class="activity" aria-label="Hand-over">${items.map(item => html`<li>${describe(item)}</li>`)}</ul>
-    ${hiddenRooms > 0 && html`<p class="hint">${username} also owns ${count(hiddenRooms, 'private room')}, with ${count(hiddenWebhooks, 'webhook')}.
+    ${hiddenRooms > 0 && html`<p class="hint">${username} also owns ${count(hiddenRooms, 'private room')}${hiddenWebhooks > 0 && `, with ${count(hiddenWebhooks, 'webhook')}`}.
       Only an operator can name a successor for private rooms that you are not in. Otherwise a member inherits them, and their webhooks stop.</p>`}
     ${knowsSecrets && html`<p class="hint">${username} may know the URLs and passwords that stay valid. Replace a webhook in its room’s panel,
       and a password on the bot’s page.</p>`}
@@ -84,6 +84,7 @@ export function Access({ account, onChanged }) {
   return html`
     <section>
       <h3>Access</h3>
+      ${!disabled && preview?.items[0] && html`<p class="hint">If you disable the account:</p>`}
       ${preview && html`<${HandOver} username=${username} preview=${preview} choose=${choose} />`}
       ${disabled && successor && html`<button type="button" class="button wraps" onClick=${disable}>Hand over to ${successor}</button>`}
       ${disabled ? html`<button type="button" class="button" onClick=${enable}>Enable the account</button>`
