@@ -107,7 +107,8 @@ public final class TableDigests implements AutoCloseable {
 
   /// Returns whether the schema has the table. One that a migration has yet to add counts as empty.
   boolean has(String table) {
-    return Tables.replicated(Schema.versionOf(sqlite)).contains(table);
+    return !Tables.REPLICATED.contains(table)
+        || Tables.replicated(Schema.versionOf(sqlite)).contains(table);
   }
 
   Sqlite sqlite() {
