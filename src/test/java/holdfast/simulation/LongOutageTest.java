@@ -22,7 +22,8 @@ final class LongOutageTest {
   private final World world;
 
   LongOutageTest() {
-    world = new World(new SplittableRandom(1), Plan.faultless(3, 0), new Trace(false));
+    world =
+        new World(new SplittableRandom(1), Plan.faultlessWithRealExpiry(3, 0), new Trace(false));
   }
 
   private static void await(World world, String what, BooleanSupplier done) {
@@ -74,7 +75,8 @@ final class LongOutageTest {
 
   @Test
   void aServerThatLacksAFewEntriesCanMoveToTheTimelineOfTheLastSurvivor() {
-    World survivors = new World(new SplittableRandom(1), Plan.faultless(3, 100), new Trace(false));
+    World survivors =
+        new World(new SplittableRandom(1), Plan.faultlessWithRealExpiry(3, 100), new Trace(false));
     restartAfterLongOutage(survivors);
     survivors.crash(survivors.servers().getFirst());
     Server last = survivors.servers().get(1);

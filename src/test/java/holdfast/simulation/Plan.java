@@ -3,6 +3,7 @@ package holdfast.simulation;
 import holdfast.chat.model.ChatLimits;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.SettingsBuilder;
+import holdfast.util.Check;
 import java.util.random.RandomGenerator;
 
 /// The parameters of one run, usually derived from its seed.
@@ -194,6 +195,17 @@ record Plan(
   ///
   /// @param survivorTicks the `survivor.takeover` setting, or 0 to disable survivor mode
   static Plan faultless(int servers, int survivorTicks) {
+    return faultlessBuilder(servers, survivorTicks).build();
+  }
+
+  /// Returns a plan without faults that remembers requests for a day, as real servers do.
+  static Plan faultlessWithRealExpiry(int servers, int survivorTicks) {
+    Plan plan = faultlessBuilder(servers, survivorTicks).readPercent(1).build();
+    Check.that(!plan.expires(), "the plan expires requests within seconds");
+    return plan;
+  }
+
+  private static Builder faultlessBuilder(int servers, int survivorTicks) {
     return builder(servers)
         .clients(2)
         .clientTimeoutUs(Scheduler.SECOND)
@@ -211,8 +223,7 @@ record Plan(
                 .uncommittedBytesMax(1_000_000)
                 .cacheBytesMax(1_000)
                 .survivorTicks(survivorTicks)
-                .build())
-        .build();
+                .build());
   }
 
   static Plan drawn(RandomGenerator random, boolean files) {
