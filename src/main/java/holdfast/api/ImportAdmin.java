@@ -92,8 +92,22 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       @JsonSetter(nulls = AS_EMPTY) String name,
       @JsonInclude(NON_DEFAULT) boolean disabled,
       @JsonInclude(NON_DEFAULT) boolean existing,
-      @Since(Command.VERSION_1_2) Optional<String> face)
+      @Since(Command.VERSION_1_2) Optional<String> face,
+      @Since(Command.VERSION_1_6) @JsonInclude(NON_DEFAULT) boolean external)
       implements ImportAdmin {
+    /// Creates a request for an account that is not external.
+    public ImportAccount(
+        RequestHeader header,
+        long source,
+        long item,
+        String username,
+        String name,
+        boolean disabled,
+        boolean existing,
+        Optional<String> face) {
+      this(header, source, item, username, name, disabled, existing, face, false);
+    }
+
     public ImportAccount {
       Rules.count("source", source);
       Rules.seq("item", item);
@@ -108,7 +122,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
 
     /// Returns this request with another avatar.
     public ImportAccount withAvatar(Optional<String> avatar) {
-      return new ImportAccount(header, source, item, username, name, disabled, existing, avatar);
+      return new ImportAccount(
+          header, source, item, username, name, disabled, existing, avatar, external);
     }
   }
 

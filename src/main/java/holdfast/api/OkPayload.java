@@ -234,8 +234,19 @@ public sealed interface OkPayload {
 
   /// The response to INVITATION: the room of an invite code, and the account that created the code.
   /// If an operator created it, `by` is absent, and `room` may be absent too.
-  record Invitation(Optional<String> room, Optional<String> by, Optional<String> title)
-      implements OkPayload {}
+  ///
+  /// @param externalRooms for a link that creates external accounts, its rooms; `room` is the first
+  record Invitation(
+      Optional<String> room,
+      Optional<String> by,
+      Optional<String> title,
+      @JsonInclude(NON_EMPTY) List<String> externalRooms)
+      implements OkPayload {
+    /// Creates the response for a code for ordinary accounts.
+    public Invitation(Optional<String> room, Optional<String> by, Optional<String> title) {
+      this(room, by, title, List.of());
+    }
+  }
 
   record PasswordSet(String token, String index, OptionalInt acked) implements OkPayload {}
 
@@ -843,6 +854,7 @@ public sealed interface OkPayload {
 
   /// An entry in the list of rooms. `member` and `invited` refer to the caller.
   ///
+  /// @param external how many of the members are external, and not disabled
   /// @param wasReadOnly whether the room is archived, and was read-only before that
   /// @param deletedMessages the number of tombstones; only for an owner who asks for this room by
   ///   name
@@ -854,6 +866,7 @@ public sealed interface OkPayload {
       boolean member,
       @JsonInclude(NON_DEFAULT) boolean invited,
       @JsonUnwrapped RoomOptionsInfo options,
+      @JsonInclude(NON_DEFAULT) long external,
       @JsonInclude(NON_DEFAULT) boolean wasReadOnly,
       @JsonInclude(NON_DEFAULT) long deletedMessages) {
     public RoomInfo(
@@ -864,7 +877,7 @@ public sealed interface OkPayload {
         boolean member,
         boolean invited,
         RoomOptionsInfo options) {
-      this(room, topic, isPrivate, members, member, invited, options, false, 0);
+      this(room, topic, isPrivate, members, member, invited, options, 0, false, 0);
     }
 
     /// Returns the room's title, posting restriction and topic as one string, for clients that can
@@ -873,7 +886,9 @@ public sealed interface OkPayload {
       Optional<String> state =
           options.posting.map(
               who -> who.equals(RoomOptions.Posting.NOBODY.text()) ? "[archived]" : "[read-only]");
-      return Stream.of(options.title, state, Optional.of(topic).filter(text -> !text.isEmpty()))
+      Optional<String> readers = Optional.of("[external members]").filter(_ -> external > 0);
+      return Stream.of(
+              options.title, state, readers, Optional.of(topic).filter(text -> !text.isEmpty()))
           .flatMap(Optional::stream)
           .collect(Collectors.joining(" · "));
     }
@@ -932,8 +947,23 @@ public sealed interface OkPayload {
   /// @param id identifies the code in a request to revoke it
   /// @param room absent if the code only allows signing up
   /// @param by the account that created it; absent for an operator
+  /// @param externalRooms present for a link that creates external accounts: those of its rooms
+  ///   that the caller may see
+  /// @param otherRooms how many more rooms that link has
   record InviteCodeInfo(
-      String id, Optional<String> room, long uses, long until, Optional<String> by) {}
+      String id,
+      Optional<String> room,
+      long uses,
+      long until,
+      Optional<String> by,
+      Optional<List<String>> externalRooms,
+      @JsonInclude(NON_DEFAULT) int otherRooms) {
+    /// Creates the entry of a code for ordinary accounts.
+    public InviteCodeInfo(
+        String id, Optional<String> room, long uses, long until, Optional<String> by) {
+      this(id, room, uses, until, by, Optional.empty(), 0);
+    }
+  }
 
   record Webhooks(List<WebhookInfo> webhooks) implements OkPayload {}
 

@@ -155,6 +155,7 @@ public sealed interface ServerEvent {
   ///   guest, its name is now available again
   /// @param guest whether the account `by` is a guest
   /// @param deleted whether the member left or was kicked because the room was deleted
+  /// @param external whether the account that joined is external
   /// @param reason the reason given for leaving or for a kick
   record Room(
       String room,
@@ -170,6 +171,7 @@ public sealed interface ServerEvent {
       @JsonInclude(NON_DEFAULT) boolean gone,
       @JsonInclude(NON_DEFAULT) boolean guest,
       @JsonInclude(NON_DEFAULT) boolean deleted,
+      @JsonInclude(NON_DEFAULT) boolean external,
       Optional<String> reason,
       Optional<Long> time,
       String cursor)

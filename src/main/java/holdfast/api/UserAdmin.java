@@ -175,6 +175,35 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
+  /// Creates or updates an invite code with which accounts sign up as external, and join `rooms`.
+  /// It is not a field of [IssueInviteCode], which an older server would ignore.
+  record IssueExternalLink(
+      RequestHeader header,
+      @Secret String inviteCode,
+      List<String> rooms,
+      @JsonProperty(defaultValue = "1") long uses,
+      @JsonProperty(defaultValue = "" + InviteCode.DAYS_DEFAULT) long days)
+      implements Change, Delegated {
+    public IssueExternalLink {
+      inviteCode = Rules.inviteCode(inviteCode);
+      if (rooms.isEmpty() || rooms.size() > InviteCode.EXTERNAL_ROOMS_MAX) {
+        throw new InvalidRequestException(
+            "`rooms` must have 1 to " + InviteCode.EXTERNAL_ROOMS_MAX + " names");
+      }
+      rooms = Rules.rooms(rooms);
+      Rules.invitation(uses, days);
+    }
+  }
+
+  /// Limits an account to its rooms, or makes it ordinary again with `remove`.
+  record SetExternal(
+      RequestHeader header, String username, @JsonProperty(defaultValue = "false") boolean remove)
+      implements Change, Delegated {
+    public SetExternal {
+      username = Rules.account("username", username);
+    }
+  }
+
   /// Lists the invite codes of all rooms, and those without a room.
   record AllInviteCodes(
       RequestHeader header, Optional<String> after, @JsonProperty(defaultValue = "50") int limit)

@@ -37,6 +37,7 @@ final class ChatRules {
   private final RoomSettingRules settings;
   private final ModerationRules moderation;
   private final InviteRules invites;
+  private final ExternalRules externals;
   private final AccountRules accounts;
   private final BotRules bots;
   private final WebhookRules webhooks;
@@ -62,7 +63,8 @@ final class ChatRules {
     this.messages = new MessageRules(state);
     this.mentions = new MentionRules(state);
     this.imports = new ImportRules(state, rooms, members);
-    this.invites = new InviteRules(state, members);
+    this.externals = new ExternalRules(state, rooms, members);
+    this.invites = new InviteRules(state, members, externals);
     this.webhooks = new WebhookRules(state, access, mentions);
     this.accounts = new AccountRules(state, limits, rooms, members, invites, credentials);
     this.bots = new BotRules(state);
@@ -120,6 +122,7 @@ final class ChatRules {
     }
     Outcome outcome =
         sso.check(change, actor, write)
+            .or(() -> externals.check(change, actor, write))
             .or(() -> imports.checkLock(change, write))
             .orElseGet(() -> apply(change, actor, write));
     if (outcome instanceof Outcome.Done) {
@@ -147,6 +150,7 @@ final class ChatRules {
       case Command.CreateAdministrator create -> accounts.createAdministrator(change, create);
       case Command.SetBot set -> bots.set(change, actor, set);
       case Command.SetAdministrator set -> administrators.set(change, set);
+      case Command.SetExternal set -> externals.set(change, set);
       case Command.SetRegistration set -> invites.setRegistration(change, set);
       case Command.SetRetention set -> retention.set(change, set);
       case Command.SetReadOnly set -> setReadOnly(change, set.readOnly());

@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 /// Read marks, mentions, room events, message changes and requests are append-only, so a client
 /// that was offline can catch up by reading their newest rows. Message rows can change: EDIT and
 /// DELETE update the message's row, and also append a message change.
-public interface ChatState extends OwnershipState {
+public interface ChatState extends OwnershipState, Visibility.Facts {
   /// Returns the time of the last applied command that carries a timestamp, initially 0.
   long time();
 
@@ -407,9 +407,6 @@ public interface ChatState extends OwnershipState {
 
   /// Returns a message without reading its text.
   Optional<MessageHeader> messageHeader(long id);
-
-  /// Returns the seq of the conversation's last message, or 0 if it has none.
-  long lastSeq(ConversationId conversation);
 
   void addMessage(Message message);
 

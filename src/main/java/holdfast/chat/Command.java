@@ -368,6 +368,19 @@ public sealed interface Command {
     }
   }
 
+  /// Makes an account external, or ordinary again with `remove`. See `ExternalRules`.
+  @Since(VERSION_1_6)
+  record SetExternal(
+      long time, RequestKey request, @JsonProperty("whom") @Id long account, boolean remove)
+      implements OperatorWrite {
+    @Override
+    public WritePolicy policy() {
+      Kind kind = remove ? Kind.END_EXTERNAL : Kind.MAKE_EXTERNAL;
+      return WritePolicy.of(ADMINISTRATOR_FOR_USER, kind, /* isReplayed= */ !remove)
+          .withAccount(account);
+    }
+  }
+
   record SetRegistration(long time, RequestKey request, Registration registration)
       implements OperatorWrite {
     @Override
@@ -799,22 +812,36 @@ public sealed interface Command {
   /// Creates or updates an invite code. Up to `uses` accounts can join `room` with the code, and it
   /// expires after `days` days. If `uses` is 0, the code is revoked. Operators and administrators
   /// may set `room` to 0 for a code that only allows signing up.
+  ///
+  /// @param externalRooms see `InviteCode`
   record SetInviteCode(
       long time,
       RequestKey request,
       @JsonProperty("invite_code") Digest code,
       @Id long room,
       @Plain long uses,
-      @Plain long days)
+      @Plain long days,
+      @Since(VERSION_1_6) @JsonInclude(NON_EMPTY) @Id List<Long> externalRooms)
       implements InviteWrite, ChangesRoom {
+    public SetInviteCode {
+      externalRooms = List.copyOf(externalRooms);
+    }
+
+    /// Creates a command for a code for ordinary accounts.
+    public SetInviteCode(
+        long time, RequestKey request, Digest code, long room, long uses, long days) {
+      this(time, request, code, room, uses, days, List.of());
+    }
+
     @Override
     public WritePolicy policy() {
       if (room != 0 && request.account() != 0) {
         return WritePolicy.DEFAULT;
       }
+      Kind issued = externalRooms.isEmpty() ? Kind.ISSUE_INVITE_CODE : Kind.ISSUE_EXTERNAL_LINK;
       return uses == 0
           ? WritePolicy.of(ADMINISTRATOR, Kind.END_INVITE_CODE, /* isReplayed= */ true)
-          : WritePolicy.of(ADMINISTRATOR, Kind.ISSUE_INVITE_CODE, /* isReplayed= */ true)
+          : WritePolicy.of(ADMINISTRATOR, issued, /* isReplayed= */ true)
               .withRoom(room)
               .withDetail(uses);
     }
@@ -893,8 +920,24 @@ public sealed interface Command {
       String folded,
       boolean disabled,
       boolean existing,
-      @Since(VERSION_1_2) Optional<String> face)
-      implements ImportWrite {}
+      @Since(VERSION_1_2) Optional<String> face,
+      @Since(VERSION_1_6) @JsonInclude(NON_DEFAULT) boolean external)
+      implements ImportWrite {
+    /// Creates a command for an account that is not external.
+    public ImportAccount(
+        long time,
+        RequestKey request,
+        long source,
+        long item,
+        String username,
+        String name,
+        String folded,
+        boolean disabled,
+        boolean existing,
+        Optional<String> face) {
+      this(time, request, source, item, username, name, folded, disabled, existing, face, false);
+    }
+  }
 
   /// Creates an empty room to import into. The room is locked against other writes until
   /// [EndImport].

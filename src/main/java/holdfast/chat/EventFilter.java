@@ -15,7 +15,8 @@ import java.util.Map;
 /// @param joined maps each of the account's rooms to the id of the command by which the account
 ///   joined it. If the account joined before the first event to be filtered, any id before that
 ///   event will do
-public record EventFilter(long account, Map<Long, Long> joined) {
+/// @param isExternal whether the account is external now; see [Visibility]
+public record EventFilter(long account, Map<Long, Long> joined, boolean isExternal) {
   public EventFilter {
     joined = Map.copyOf(joined);
   }
@@ -24,7 +25,8 @@ public record EventFilter(long account, Map<Long, Long> joined) {
     // Joining a room also moves the account's read position, but no `ReadMoved` event should be
     // sent for that. The account must therefore have been a member before this command.
     long id = event instanceof ChatEvent.ReadMoved ? event.id() - 1 : event.id();
-    return event.audience().stream().anyMatch(party -> belongsTo(party, id))
+    return !(isExternal && Visibility.isHiddenFromExternal(account, event))
+        && event.audience().stream().anyMatch(party -> belongsTo(party, id))
         && (!(event instanceof ChatEvent.InConversation in) || accepts(in.conversation(), id));
   }
 

@@ -1,6 +1,7 @@
 package holdfast.chat;
 
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.ImportItem;
@@ -104,6 +105,9 @@ final class ImportRules {
     if (named.isEmpty()) {
       String hash = isBot ? Webhook.NO_PASSWORD : Account.UNCLAIMED;
       state.addAccount(new Account(change.id(), username, hash, 0, change.time(), change.time()));
+      if (command.external() && !isBot) {
+        state.setKind(change.id(), AccountKind.EXTERNAL);
+      }
       if (command.disabled()) {
         state.setDisabled(change.id(), change.time());
       }
@@ -235,9 +239,10 @@ final class ImportRules {
       return change.done();
     }
     long room = conversation.roomId();
+    boolean isOwner = command.owner() && !new Visibility(state).isExternal(account);
     if (isGeneral(conversation) && state.member(room, account).isPresent()) {
       markRead(change, conversation, account);
-      if (command.owner()) {
+      if (isOwner) {
         state.setRole(room, account, RoomRole.OWNER);
       }
     }
@@ -246,7 +251,7 @@ final class ImportRules {
       return change.done();
     }
     Outcome entered = members.enter(change, account, room);
-    if (entered instanceof Outcome.Done && command.owner()) {
+    if (entered instanceof Outcome.Done && isOwner) {
       state.setRole(room, account, RoomRole.OWNER);
     }
     return entered;

@@ -9,6 +9,7 @@ import holdfast.chat.model.Registration;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.RoomRole;
+import java.util.List;
 import java.util.Optional;
 
 /// The rules for signing up and for invite codes.
@@ -27,8 +28,10 @@ final class InviteRules {
   private final ChatState state;
   private final RoomMemberRules members;
   private final RoomAccess access;
+  private final ExternalRules externals;
 
-  InviteRules(ChatState state, RoomMemberRules members) {
+  InviteRules(ChatState state, RoomMemberRules members, ExternalRules externals) {
+    this.externals = externals;
     this.state = state;
     this.members = members;
     this.access = new RoomAccess(state);
@@ -55,6 +58,9 @@ final class InviteRules {
     if (rejection.isPresent()) {
       return rejection.get();
     }
+    if (!set.externalRooms().stream().allMatch(room -> mayAdmit(actor, room))) {
+      return change.reject(RejectionCode.NO_SUCH_ROOM, "one of these rooms is private or closed");
+    }
     // Release 1.1 deletes all expired codes at once, and all servers must keep the same rows.
     state.removeInviteCodesUntil(
         change.time(),
@@ -65,7 +71,9 @@ final class InviteRules {
     Optional<InviteCode> existing =
         state.inviteCode(set.code()).filter(code -> code.until() > change.time());
     if (existing.isPresent()
-        && (existing.get().by() != actor || existing.get().room() != set.room())) {
+        && (existing.get().by() != actor
+            || existing.get().room() != set.room()
+            || existing.get().isExternal() == set.externalRooms().isEmpty())) {
       return change.reject(
           RejectionCode.BAD_REQUEST, "that invite code is already in use; create another one");
     }
@@ -89,7 +97,8 @@ final class InviteRules {
             actor,
             set.uses(),
             until,
-            existing.map(InviteCode::made).orElse(change.id())));
+            existing.map(InviteCode::made).orElse(change.id()),
+            set.externalRooms().stream().distinct().toList()));
     return change.done();
   }
 
@@ -143,6 +152,9 @@ final class InviteRules {
     if (code.isEmpty()) {
       return change.reject(RejectionCode.INVITE_CODE_NEEDED, InviteCode.NOT_VALID);
     }
+    if (code.get().isExternal()) {
+      return useExternal(change, account, code.get());
+    }
     if (code.get().room() == 0) {
       return change.reject(
           RejectionCode.BAD_REQUEST,
@@ -151,7 +163,7 @@ final class InviteRules {
     if (state.member(code.get().room(), account).isPresent()) {
       return change.done();
     }
-    Optional<Outcome> rejection = checkNotKicked(change, account, code.get());
+    Optional<Outcome> rejection = checkNotKicked(change, account, code.get(), code.get().room());
     if (rejection.isPresent()) {
       return rejection.get();
     }
@@ -160,6 +172,66 @@ final class InviteRules {
       onUsed(account, code.get());
     }
     return entered;
+  }
+
+  /// Adds an existing account to the rooms of a link for external accounts. Its kind stays.
+  private Outcome useExternal(ChatChange change, long account, InviteCode code) {
+    List<Long> missing =
+        roomsOf(code).stream().filter(room -> state.member(room, account).isEmpty()).toList();
+    if (missing.isEmpty()) {
+      return change.done();
+    }
+    Optional<Outcome> rejection = checkAnyEntry(change, account, code, missing);
+    if (rejection.isPresent()) {
+      return rejection.get();
+    }
+    enterAll(change, account, code);
+    onUsed(account, code);
+    return change.done();
+  }
+
+  /// Returns the rejection for the first of the rooms, unless the account can enter any of them.
+  private Optional<Outcome> checkAnyEntry(
+      ChatChange change, long account, InviteCode code, List<Long> rooms) {
+    return rooms.stream().anyMatch(room -> checkEntry(change, account, code, room).isEmpty())
+        ? Optional.empty()
+        : checkEntry(change, account, code, rooms.getFirst());
+  }
+
+  private Optional<Outcome> checkEntry(
+      ChatChange change, long account, InviteCode code, long room) {
+    return state.member(room, account).isPresent()
+        ? Optional.empty()
+        : checkNotKicked(change, account, code, room)
+            .or(() -> members.checkEntry(change, account, room));
+  }
+
+  /// Adds the account to each room of an external link that it can enter.
+  private void enterAll(ChatChange change, long account, InviteCode code) {
+    // One command can store only one read mark.
+    boolean isFirst = true;
+    for (long room : roomsOf(code)) {
+      if (state.member(room, account).isEmpty()
+          && checkEntry(change, account, code, room).isEmpty()) {
+        members.add(change, account, room, isFirst);
+        isFirst = false;
+      }
+    }
+  }
+
+  /// Returns the rooms of an external link into which its creator may still let others.
+  private List<Long> roomsOf(InviteCode code) {
+    return code.externalRooms().stream().filter(room -> mayAdmit(code.by(), room)).toList();
+  }
+
+  /// An administrator admits external accounts only to public rooms and their own. They could
+  /// otherwise enter a private room with a new account.
+  private boolean mayAdmit(long issuer, long room) {
+    return access
+        .openRoom(room)
+        .filter(found ->
+            issuer == CLUSTER || !found.isPrivate() || state.member(room, issuer).isPresent())
+        .isPresent();
   }
 
   /// Returns a rejection if signing up is not allowed.
@@ -183,14 +255,17 @@ final class InviteRules {
     if (registration == Registration.TEAM && !code.get().isOfficial()) {
       return Optional.of(change.reject(RejectionCode.FORBIDDEN, Registration.NEEDS_OFFICIAL_CODE));
     }
-    return code.get().room() == 0 || state.member(code.get().room(), account).isPresent()
+    if (code.get().isExternal()) {
+      return checkAnyEntry(change, account, code.get(), roomsOf(code.get()));
+    }
+    return code.get().room() == 0
         ? Optional.empty()
-        : checkNotKicked(change, account, code.get())
-            .or(() -> members.checkEntry(change, account, code.get().room()));
+        : checkEntry(change, account, code.get(), code.get().room());
   }
 
-  private Optional<Outcome> checkNotKicked(ChatChange change, long account, InviteCode code) {
-    return state.wasKickedSince(code.made(), code.room(), account)
+  private Optional<Outcome> checkNotKicked(
+      ChatChange change, long account, InviteCode code, long room) {
+    return state.wasKickedSince(code.made(), room, account)
         ? Optional.of(
             change.reject(
                 RejectionCode.FORBIDDEN,
@@ -201,6 +276,10 @@ final class InviteRules {
   /// Redeems the invite code of an account that has just signed up. The code must be valid.
   void onRegistered(ChatChange change, long account, Digest digest) {
     InviteCode code = state.inviteCode(digest).orElseThrow();
+    if (code.isExternal()) {
+      externals.limit(change, account);
+      enterAll(change, account, code);
+    }
     if (code.room() != 0 && state.member(code.room(), account).isEmpty()) {
       members.enter(change, account, code.room());
     }
@@ -214,6 +293,7 @@ final class InviteRules {
         .inviteCode(digest)
         .filter(code -> code.until() > change.time())
         .filter(code -> code.room() == 0 || isOpen(code.room()))
+        .filter(code -> !code.isExternal() || !roomsOf(code).isEmpty())
         .filter(this::isCreatorAuthorized);
   }
 

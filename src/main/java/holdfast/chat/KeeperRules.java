@@ -82,9 +82,16 @@ final class KeeperRules {
         && !state.isGuestsOnly(room);
   }
 
-  /// Returns the role that `account` gets back, if it is the keeper and the room has no owner.
+  /// Returns the role that `account` gets back, if it is the keeper and the room has no owner. An
+  /// external account owns no room.
   Optional<RoomRole> roleOnReturn(long room, long account) {
-    return keeperIf(room, account).filter(_ -> !ownership.hasOwner(room)).map(Keeper::role);
+    return keeperIf(room, account)
+        .filter(_ -> !ownership.hasOwner(room))
+        .map(Keeper::role)
+        .map(role ->
+            role == RoomRole.OWNER && new Visibility(state).isExternal(account)
+                ? RoomRole.MEMBER
+                : role);
   }
 
   void onJoined(long room, long account) {

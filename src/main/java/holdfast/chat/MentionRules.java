@@ -32,14 +32,14 @@ final class MentionRules {
   }
 
   /// Returns whether a new message mentions all members of its room. Such a mention is ignored if
-  /// the message is a notice, if its sender is a guest, or if the room has had another one within
-  /// `MENTION_ALL_INTERVAL_MS`.
+  /// the message is a notice, if its sender is a guest or external, or if the room has had another
+  /// one within `MENTION_ALL_INTERVAL_MS`.
   boolean isToAll(ChatChange change, Command.Send send, long sender) {
     MessageContent content = send.content();
     return !content.notice()
         && send.conversation().isRoom()
         && (send.audience().isPresent() ? send.audience().get().all() : namesAll(content.text()))
-        && state.account(sender).filter(Account::isGuest).isEmpty()
+        && state.account(sender).filter(one -> one.isGuest() || one.isExternal()).isEmpty()
         && mayMentionAll(change, send.conversation());
   }
 

@@ -9,6 +9,9 @@ public sealed interface RoomChangeDetail {
   /// The change has no additional data.
   record None() implements RoomChangeDetail {}
 
+  /// For `JOINED`: the new member is external.
+  record External() implements RoomChangeDetail {}
+
   /// For `ROLE`: the member's new role.
   record NewRole(RoomRole role) implements RoomChangeDetail {}
 

@@ -45,7 +45,7 @@ final class RoomMemberRules {
     if (state.isBanned(roomId, account)) {
       return banned(change, room.get());
     }
-    if (room.get().isPrivate()
+    if (!new Visibility(state).isPublicFor(account, room.get())
         && !state.isInvited(roomId, account)
         && keepers.roleOnReturn(roomId, account).isEmpty()) {
       return change.reject(
@@ -81,7 +81,11 @@ final class RoomMemberRules {
     if (isRead && last > state.readSeq(account, conversation)) {
       state.addMark(change.id(), account, conversation, last);
     }
-    change.emitRoomChange(state, roomId, RoomChange.JOINED, account, account);
+    RoomChangeDetail detail =
+        new Visibility(state).isExternal(account)
+            ? new RoomChangeDetail.External()
+            : new RoomChangeDetail.None();
+    change.emitRoomChange(state, roomId, RoomChange.JOINED, account, account, detail);
     if (role != member.role()) {
       giveRole(change, member, role, account);
     }
@@ -193,7 +197,7 @@ final class RoomMemberRules {
   /// Removes a departing member. If that member was the last owner, another member is promoted to
   /// owner. If no members remain, the room is closed, unless it is archived, being imported, or
   /// kept for its messages.
-  private void removeLeaver(ChatChange change, RoomMember leaver, RoomChangeDetail detail) {
+  void removeLeaver(ChatChange change, RoomMember leaver, RoomChangeDetail detail) {
     long room = leaver.room();
     long account = leaver.account();
     Optional<RoomMember> successor = ownership.heirOf(leaver);
@@ -296,7 +300,7 @@ final class RoomMemberRules {
         : limits.roomsPerAccountMax();
   }
 
-  private void giveRole(ChatChange change, RoomMember member, RoomRole role, long by) {
+  void giveRole(ChatChange change, RoomMember member, RoomRole role, long by) {
     state.setRole(member.room(), member.account(), role);
     if (role.compareTo(member.role()) < 0) {
       credentials.onRoleLost(change, member.room(), member.account());

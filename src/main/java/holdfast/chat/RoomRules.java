@@ -165,14 +165,14 @@ final class RoomRules {
   void enterGeneral(ChatChange change, long account, boolean isFirst) {
     Optional<Room> room = state.roomNamed(GENERAL);
     if (room.isEmpty()) {
-      if (isFirst && mayCreateGeneral(account)) {
+      if (isFirst && mayCreateGeneral(account) && !new Visibility(state).isExternal(account)) {
         open(change, account, GENERAL, "", false);
       }
       return;
     }
     long id = room.get().id();
     boolean mayEnter =
-        !room.get().isPrivate()
+        new Visibility(state).isPublicFor(account, room.get())
             && state.member(id, account).isEmpty()
             && !state.isBanned(id, account)
             && !state.roomOptions(id).isArchived()

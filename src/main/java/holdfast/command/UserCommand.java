@@ -113,7 +113,9 @@ final class UserCommand extends ConfiguredCommand {
               HumanUnits.utc(account.created()),
               account.online() ? "online" : HumanUnits.utc(account.lastSeen()),
               signIn(account),
-              botMark(account) + state(account));
+              (account.kind().equals(AccountKind.EXTERNAL.mark()) ? "external, " : "")
+                  + botMark(account)
+                  + state(account));
           after = Optional.of(account.username());
         }
       } while (page.more());
@@ -355,6 +357,46 @@ final class UserCommand extends ConfiguredCommand {
 
   @Command(
       description = {
+        "Limit an account to its rooms, such as a contractor's.",
+        "For an external account every room is private, and only those who share a room or a conversation with it exist. "
+            + "It leaves #general and hands over the rooms that it owns, but stays in its other rooms. For a new one, see invite --external."
+      })
+  int external(
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(names = "--remove", description = "Make it an ordinary account again.")
+          boolean remove)
+      throws Exception {
+    UserAdmin.SetExternal request = new UserAdmin.SetExternal(header(), account(name), remove);
+    change(
+        request,
+        request.username()
+            + (remove
+                ? " is an ordinary account"
+                : " is external: it sees only the rooms that it is in, and their members"));
+    if (!remove) {
+      warnIfAnyoneSignsUp(hello());
+    }
+    return 0;
+  }
+
+  private OkPayload.Hello hello() throws Exception {
+    return ask(
+        new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty()),
+        OkPayload.Hello.class);
+  }
+
+  private void warnIfAnyoneSignsUp(OkPayload.Hello hello) {
+    Registration mode = Registration.ofPreference(hello.registration());
+    if (!hello.ssoRequired() && (mode == Registration.OPEN || mode == Registration.GUESTS)) {
+      printError(
+          PrintedCommand.in(
+              spec,
+              "anyone can sign up, so an external user can create an ordinary account; `registration team` prevents that"));
+    }
+  }
+
+  @Command(
+      description = {
         "Let an account, such as a bot, keep its password while single sign-on is required.",
         "Only an operator can reset the password of an exempt account."
       })
@@ -575,6 +617,12 @@ final class UserCommand extends ConfiguredCommand {
               description = "The room that users of the code join.")
           Optional<String> room,
       @Option(
+              names = "--external",
+              paramLabel = "#ROOM",
+              split = ",",
+              description = "Create external accounts, which join these rooms and see no others.")
+          List<String> external,
+      @Option(
               names = "--uses",
               paramLabel = "N",
               defaultValue = "1",
@@ -596,13 +644,17 @@ final class UserCommand extends ConfiguredCommand {
     if (list) {
       return listCodes();
     }
+    if (external != null && (room.isPresent() || end.isPresent())) {
+      throw new ParameterException(
+          spec.commandLine(), "--external cannot be combined with --room or --end");
+    }
     if (uses < 1) {
       throw new ParameterException(spec.commandLine(), "--uses must be at least 1");
     }
-    OkPayload.Hello hello =
-        ask(
-            new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty()),
-            OkPayload.Hello.class);
+    OkPayload.Hello hello = hello();
+    if (external != null) {
+      warnIfAnyoneSignsUp(hello);
+    }
     if (end.isEmpty() && Registration.ofPreference(hello.registration()) == Registration.CLOSED) {
       printError(
           PrintedCommand.in(
@@ -612,20 +664,25 @@ final class UserCommand extends ConfiguredCommand {
     }
     String code = end.orElseGet(SpokenSecret::random);
     return change(
-        new UserAdmin.IssueInviteCode(
-            header(),
-            code,
-            room.map(UserCommand::room),
-            // Setting the number of uses to 0 revokes the code.
-            end.isPresent() ? 0 : uses,
-            days),
+        external != null
+            ? new UserAdmin.IssueExternalLink(
+                header(), code, external.stream().map(UserCommand::room).toList(), uses, days)
+            : new UserAdmin.IssueInviteCode(
+                header(),
+                code,
+                room.map(UserCommand::room),
+                // Setting the number of uses to 0 revokes the code.
+                end.isPresent() ? 0 : uses,
+                days),
         end.isPresent()
             ? code + " is no longer valid"
             : "%s%n%sThis invite code is valid for %s and expires in %s."
                 .formatted(
                     code,
                     hello.linkOrigin().map(origin -> origin + "/#/join/" + code + "\n").orElse(""),
-                    uses == 1 ? "one account" : uses + " accounts",
+                    (uses == 1 ? "one" : uses)
+                        + (external == null ? "" : " external")
+                        + (uses == 1 ? " account" : " accounts"),
                     days == 1 ? "a day" : days + " days"));
   }
 
@@ -639,7 +696,10 @@ final class UserCommand extends ConfiguredCommand {
         out.printf(
             "%s  %s  %d %s left, until %s, by %s%n",
             code.id(),
-            code.room().orElse("no room"),
+            code.externalRooms()
+                .map(rooms -> "external: " + String.join(" ", rooms))
+                .or(code::room)
+                .orElse("no room"),
             code.uses(),
             code.uses() == 1 ? "use" : "uses",
             HumanUnits.utc(code.until()),

@@ -124,7 +124,11 @@ public final class ConsoleTexts {
     }
     return Optional.of(
         switch (event.change()) {
-          case "joined" -> event.username() + " joined " + event.room();
+          case "joined" ->
+              event.username()
+                  + (event.external() ? " (external)" : "")
+                  + " joined "
+                  + event.room();
           case "left" ->
               event.username()
                   + " left "

@@ -96,6 +96,9 @@ final class ImportPlan {
     this.before = before;
     assigned.add(NameSyntax.fold(cluster.hello().cluster()));
     planAccounts(abandoned);
+    if (accounts.values().stream().anyMatch(it -> it.username().equals(owner) && it.external())) {
+      throw new ImportException("--owner %s is a guest, who cannot own rooms", owner);
+    }
     if (accounts.values().stream().noneMatch(it -> it.username().equals(owner) && !it.disabled())
         && !(NameSyntax.account(owner).isPresent() && cluster.lookUp(owner).person())) {
       throw new ImportException(
@@ -194,9 +197,10 @@ final class ImportPlan {
             item(PERSON, person.key()),
             username,
             shortened(Texts.line(name, Integer.MAX_VALUE), REAL_NAME_CHARACTERS_MAX, username),
-            person.status() == Status.DISABLED && !isMerged,
+            person.status().isDisabled() && !isMerged,
             isExisting || created(PERSON, person.key()).isPresent(),
-            Optional.empty()));
+            Optional.empty(),
+            person.status().isGuest() && !isMerged));
     if (person.isBot()) {
       return;
     }
@@ -205,9 +209,7 @@ final class ImportPlan {
       changed.add("usernames", person.handle() + " is now " + username);
     }
     if (person.status() == Status.GUEST && !isMerged) {
-      changed.list(
-          "guests who get no claim link, because a full account could join every public room (`user claim NAME` issues a link for one)",
-          username);
+      changed.list("guests who become external accounts, limited to their rooms", username);
     }
   }
 
@@ -402,13 +404,14 @@ final class ImportPlan {
           row.orElseThrow().location());
     }
     List<String> members = new ArrayList<>(usernames(active(channel.members)));
-    List<String> owners = new ArrayList<>(usernames(active(channel.owners)));
+    List<String> owners = new ArrayList<>(usernames(possibleOwners(channel.owners)));
+    List<String> heirs = usernames(possibleOwners(channel.members));
     reportAccess(channel, name, setting, members.size());
     boolean mayOwn = setting.equals(PUBLIC) || members.contains(owner);
     if (!owners.contains(owner) && (setting.equals(WITH_OWNER) || (owners.isEmpty() && mayOwn))) {
       owners.add(owner);
-    } else if (owners.isEmpty() && !members.isEmpty()) {
-      owners.add(members.getFirst());
+    } else if (owners.isEmpty() && !heirs.isEmpty()) {
+      owners.add(heirs.getFirst());
     }
     members.removeAll(new HashSet<>(owners));
     long item = item(ROOM, channel.key);
@@ -463,6 +466,10 @@ final class ImportPlan {
         .filter(key -> workspace.people.containsKey(key) && !workspace.people.get(key).isBot())
         .filter(key -> !accounts.get(key).disabled())
         .toList();
+  }
+
+  private List<String> possibleOwners(Collection<String> people) {
+    return active(people).stream().filter(key -> !accounts.get(key).external()).toList();
   }
 
   /// Returns the usernames for the person keys in `people`, sorted. Skips keys that are not in the

@@ -5,8 +5,10 @@ import static holdfast.api.RequestHeader.PLAIN;
 import holdfast.api.ImportAdmin;
 import holdfast.api.ImportAdmin.ImportAccount;
 import holdfast.api.NameSyntax;
+import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.ImportItem;
 import holdfast.api.OkPayload.Tally;
+import holdfast.api.UserAdmin;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.StoredFile;
@@ -14,6 +16,7 @@ import holdfast.chat.model.Webhook;
 import holdfast.importexport.ExportFiles.Fault;
 import holdfast.importexport.ImportPlan.Conversation;
 import holdfast.importexport.Workspace.FileRef;
+import holdfast.operate.OperatorClient;
 import holdfast.util.OwnerOnly;
 import java.io.Closeable;
 import java.io.IOException;
@@ -440,13 +443,18 @@ public final class Importer implements Closeable {
       }
     }
     Map<String, String> unclaimed = new HashMap<>();
-    plan.accounts.forEach((key, account) -> {
-      ImportItem item = now.get(account.item());
-      boolean isGuest = workspace.people.get(key).status() == Workspace.Status.GUEST;
-      if (item != null && item.needsClaim() && !isGuest) {
-        unclaimed.putIfAbsent(item.name(), workspace.emails.getOrDefault(key, ""));
+    for (var planned : plan.accounts.entrySet()) {
+      ImportItem item = now.get(planned.getValue().item());
+      if (item != null && item.needsClaim()) {
+        // An older release may have imported the guest, as an ordinary account without a link.
+        if (planned.getValue().external()) {
+          cluster.ask(
+              new UserAdmin.SetExternal(OperatorClient.idempotentHeader(), item.name(), false),
+              OkPayload.Written.class);
+        }
+        unclaimed.putIfAbsent(item.name(), workspace.emails.getOrDefault(planned.getKey(), ""));
       }
-    });
+    }
     if (!unclaimed.isEmpty()) {
       new ClaimLinks(cluster).issueAll(unclaimed, links());
     }

@@ -199,9 +199,8 @@ final class MattermostReader {
             (text(user, "first_name") + " " + text(user, "last_name")).strip(),
             text(user, "nickname"));
     Status status =
-        user.path("delete_at").asLong(0) > 0
-            ? Status.DISABLED
-            : text(user, "roles").contains("system_guest") ? Status.GUEST : Status.ACTIVE;
+        Status.of(
+            text(user, "roles").contains("system_guest"), user.path("delete_at").asLong(0) > 0);
     if (!workspace.people.containsKey(username) || !workspace.people.get(username).isBot()) {
       String handle = first(text(user, MattermostWriter.OWN_NAME), username);
       workspace.putPerson(username, handle, name, status, avatar(user));

@@ -235,7 +235,9 @@ public final class MattermostWriter {
     }
     String owner =
         people.stream()
-            .min(Comparator.comparing(MattermostWriter::isDeactivated))
+            .min(
+                Comparator.comparing(MattermostWriter::isDeactivated)
+                    .thenComparing(Account::isExternal))
             .map(person -> usernames.get(person.id()))
             .orElse(unknownUser);
     for (Account bot : byIsBot.get(true)) {
@@ -296,6 +298,10 @@ public final class MattermostWriter {
     if (!username.equals(person.username()) && NameSyntax.account(person.username()).isPresent()) {
       user.put(OWN_NAME, person.username());
     }
+    String kind = person.isExternal() ? "guest" : "user";
+    if (person.isExternal()) {
+      user.put("roles", "system_guest");
+    }
     String avatar = backup.avatar(person.id());
     if (!avatar.isEmpty()) {
       String path = "avatars/" + username + ".jpg";
@@ -308,7 +314,7 @@ public final class MattermostWriter {
         user.putArray("teams")
             .addObject()
             .put("name", TEAM)
-            .put("roles", "team_user")
+            .put("roles", "team_" + kind)
             .putArray("channels");
     for (RoomMember member :
         isDeactivated(person) ? List.<RoomMember>of() : backup.memberships(person.id())) {
@@ -317,7 +323,7 @@ public final class MattermostWriter {
           .put("name", channels.get(member.room()))
           .put(
               "roles",
-              member.role() == RoomRole.OWNER ? "channel_admin channel_user" : "channel_user");
+              member.role() == RoomRole.OWNER ? "channel_admin channel_user" : "channel_" + kind);
     }
     return user;
   }

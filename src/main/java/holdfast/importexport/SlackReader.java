@@ -204,7 +204,7 @@ final class SlackReader {
         first(text(user, "real_name"), text(profile, "real_name"), text(profile, "display_name"));
     boolean isGuest =
         is(user, "is_restricted") || is(user, "is_ultra_restricted") || is(user, "is_stranger");
-    Status status = is(user, "deleted") ? Status.DISABLED : isGuest ? Status.GUEST : Status.ACTIVE;
+    Status status = Status.of(isGuest, is(user, "deleted"));
     if (!workspace.people.containsKey(id)
         && (!profile.path("fields").isEmpty()
             || PROFILE_DETAILS.stream().anyMatch(field -> !text(profile, field).isBlank()))) {

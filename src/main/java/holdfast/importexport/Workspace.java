@@ -121,8 +121,24 @@ final class Workspace implements Closeable {
     ACTIVE,
     /// A user who could read only the channels to which they were invited.
     GUEST,
+    DISABLED_GUEST,
     DISABLED,
-    BOT
+    BOT;
+
+    static Status of(boolean isGuest, boolean isDisabled) {
+      if (isGuest) {
+        return isDisabled ? DISABLED_GUEST : GUEST;
+      }
+      return isDisabled ? DISABLED : ACTIVE;
+    }
+
+    boolean isGuest() {
+      return this == GUEST || this == DISABLED_GUEST;
+    }
+
+    boolean isDisabled() {
+      return this == DISABLED || this == DISABLED_GUEST;
+    }
   }
 
   /// Who could read a channel besides its members.

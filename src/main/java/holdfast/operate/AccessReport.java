@@ -39,6 +39,7 @@ public final class AccessReport {
       case ADMINISTRATOR ->
           "former administrators who get the role back (`user admin NAME --remove`)";
       case PRIVATE_ROOM -> "former members who are back in private rooms";
+      case EXTERNAL -> "external accounts that become ordinary again (`user external NAME`)";
       case BAN -> "bans that are lifted";
       case SETTING -> "settings that become less strict again";
       case PUBLIC_ROOM -> "rooms that were made private, and are public again";

@@ -392,6 +392,11 @@ final class RequestDispatcher implements ChatService {
     }
 
     @Override
+    public boolean isExternal() {
+      return connection.login().filter(clients.names()::isExternal).isPresent();
+    }
+
+    @Override
     public long clusterTime() {
       return info.clusterTime();
     }

@@ -157,6 +157,7 @@ public final class EventEncoder {
         /* gone= */ changed.detail() instanceof AccountDeleted,
         /* guest= */ isGuest.test(changed.by()),
         /* deleted= */ changed.detail() instanceof RoomDeleted,
+        /* external= */ changed.detail() instanceof RoomChangeDetail.External,
         /* reason= */ detail(changed, Reason.class).map(Reason::text),
         /* time= */ Optional.of(changed.time()).filter(time -> time > 0),
         /* cursor= */ cursor);

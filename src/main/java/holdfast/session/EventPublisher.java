@@ -7,6 +7,7 @@ import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatState;
 import holdfast.chat.EventFilter;
 import holdfast.chat.Party;
+import holdfast.chat.Visibility;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Preferences;
@@ -54,6 +55,7 @@ final class EventPublisher {
 
   private final ChatState state;
   private final NameCache nameCache;
+  private final Visibility visibility;
   private final RecentEvents recent;
   private final EventEncoder encoder;
   private final Map<Long, OnlineAccount> byAccount = new HashMap<>();
@@ -73,6 +75,7 @@ final class EventPublisher {
   EventPublisher(ChatState state, NameCache nameCache, long appliedId, Supplier<String> clusterId) {
     this.state = state;
     this.nameCache = nameCache;
+    this.visibility = new Visibility(state);
     this.recent = new RecentEvents(appliedId);
     this.encoder =
         new EventEncoder(clusterId, this::accountName, this::roomName, nameCache::isGuest);
@@ -83,12 +86,18 @@ final class EventPublisher {
   boolean attach(LocalClient client, Login login) {
     OnlineAccount account = byAccount.computeIfAbsent(login.account(), OnlineAccount::new);
     var _ = accountName(login.account()); // caches the name, for reports about the quota
+    cacheKind(login.account());
     account.connections().add(client);
     loggedIn.add(client);
     if (client.connection().protocol().seesPresenceInRooms()) {
       watching.add(client);
     }
     return account.connections().size() == 1;
+  }
+
+  /// Tells other threads whether the account is external.
+  void cacheKind(long account) {
+    nameCache.setExternal(account, visibility.isExternal(account));
   }
 
   /// Removes a connection. Returns true if it was the account's last one on this server.
@@ -135,7 +144,11 @@ final class EventPublisher {
     List<ChatEvent> missed =
         ErasedTexts.removeFrom(recent.after(client.position(), parties), state);
     Set<Long> hidden = hiddenBy(login.account(), missed);
-    EventFilter filter = new EventFilter(login.account(), joined(login.account(), rooms, missed));
+    EventFilter filter =
+        new EventFilter(
+            login.account(),
+            joined(login.account(), rooms, missed),
+            visibility.isExternal(login.account()));
     long size = 0;
     for (ChatEvent event : missed) {
       if (size > ChatEvent.BATCH_SIZE_MAX) {
@@ -168,6 +181,7 @@ final class EventPublisher {
   /// Replaces the room subscriptions with the memberships in the current state.
   void resubscribe() {
     for (OnlineAccount account : byAccount.values()) {
+      cacheKind(account.id());
       subscribers.unsubscribe(account);
       subscribers.subscribe(account, state.roomsOf(account.id()));
     }
@@ -292,6 +306,7 @@ final class EventPublisher {
     }
     watching.stream()
         .filter(one -> one.connection().protocol().watches(username))
+        .filter(one -> visibility.knows(one.connection().accountOrZero(), account))
         .forEach(found::add);
     inRoomsOf(account).stream().filter(watching::contains).forEach(found::add);
     return found;
@@ -316,7 +331,9 @@ final class EventPublisher {
           subscribers.connectionsIn(List.of(conversation.roomId()), TYPING_ROOM_MAX));
     } else if (conversation.isDirectOf(account)) {
       long other = conversation.other(account);
-      if (!state.isBlocked(other, account) && !state.isBlocked(account, other)) {
+      if (!state.isBlocked(other, account)
+          && !state.isBlocked(account, other)
+          && visibility.knows(other, account)) {
         Optional.ofNullable(byAccount.get(other))
             .filter(online -> online.live().size() <= TYPING_ROOM_MAX)
             .ifPresent(online -> pushTyping(account, conversation, online.live()));
@@ -403,7 +420,7 @@ final class EventPublisher {
   private void toAllAccounts(ChatEvent event) {
     Optional<SharedEvent> shared = encoder.event(event, ANY_RECEIVER);
     for (LocalClient client : loggedIn) {
-      if (client.isLive()) {
+      if (client.isLive() && visibility.receives(client.connection().accountOrZero(), event)) {
         shared.ifPresent(client::push);
       }
     }
@@ -417,7 +434,7 @@ final class EventPublisher {
     for (OnlineAccount account : members) {
       if (account.id() == actor) {
         push(account, Optional.empty(), () -> encoder.event(event, actor));
-      } else {
+      } else if (visibility.receives(account.id(), event)) {
         others = push(account, others, () -> encoder.event(event, ANY_RECEIVER));
       }
     }

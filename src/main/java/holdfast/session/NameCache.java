@@ -31,6 +31,9 @@ public final class NameCache {
   /// The guests as of the last applied command, at most `ChatLimits.GUESTS_MAX`.
   private final Set<Long> guests = ConcurrentHashMap.newKeySet();
 
+  /// The external accounts among those that have signed in to this server.
+  private final Set<Long> externals = ConcurrentHashMap.newKeySet();
+
   NameCache(Reads reads) {
     this.reads = reads;
   }
@@ -117,6 +120,21 @@ public final class NameCache {
   /// for reuse. Only the replica thread can cache guests safely.
   private void cacheUnlessGuest(Optional<Account> read) {
     read.filter(account -> !account.isGuest()).ifPresent(this::cacheAccount);
+  }
+
+  /// Returns whether the login's account is external, as of the last applied command. Never reads
+  /// the database.
+  public boolean isExternal(Login login) {
+    return externals.contains(login.account());
+  }
+
+  /// Call it before an account signs in, and when its kind has changed. Replica thread only.
+  void setExternal(long id, boolean isExternal) {
+    if (isExternal) {
+      externals.add(id);
+    } else {
+      externals.remove(id);
+    }
   }
 
   /// Returns true if the account is a guest. The result may be slightly stale.

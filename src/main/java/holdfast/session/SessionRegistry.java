@@ -355,6 +355,10 @@ public final class SessionRegistry implements LocalClients {
         // A guest has no profile, and is about to be deleted.
         case Command.DisableAccount disable when !guests.isGuest(disable.account()) ->
             notifier.changedProfile(disable.account());
+        case Command.SetExternal set -> {
+          publisher.cacheKind(set.account());
+          notifier.changedProfile(set.account());
+        }
         case Command.MarkSeen mark ->
             publisher.pushSeen(mark.request().account(), mark.conversation());
         // The preferences of account 0 are the cluster's settings.
@@ -364,6 +368,7 @@ public final class SessionRegistry implements LocalClients {
         case Command.Register register when register.guest() != 0 -> {
           publisher.setGuest(register.guest(), false);
           notifier.changedProfile(register.guest());
+          publisher.cacheKind(register.guest());
           publisher
               .connectionsOf(register.guest())
               .forEach(one -> sessionSeen(one, one.login().orElseThrow()));

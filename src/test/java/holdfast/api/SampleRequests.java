@@ -284,6 +284,8 @@ public final class SampleRequests {
         new UserAdmin.Retention(header, Optional.of(7L)),
         new UserAdmin.SetSsoRequired(header, true),
         new UserAdmin.SetSsoExempt(header, "bob", true),
+        new UserAdmin.SetExternal(header, "bob", false),
+        new UserAdmin.IssueExternalLink(header, "kibomu-tasole-refina", List.of("#r"), 1, 7),
         new UserAdmin.AllInviteCodes(header, Optional.of("id-00ff00ff00ff00ff"), 10),
         new UserAdmin.IssueInviteCode(header, "kibomu-tasole-refina", none(), 1_000, 365),
         new UserAdmin.IssueInviteCode(header, "kibomu-tasole-refina", Optional.of("#r"), 1, 7),

@@ -198,6 +198,7 @@ public final class TestPayloads {
         false,
         false,
         false,
+        false,
         Optional.empty(),
         time,
         cursor);

@@ -726,6 +726,11 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
+  public boolean shareRoom(long account, long other) {
+    return roomsOf(account).stream().anyMatch(room -> member(room, other).isPresent());
+  }
+
+  @Override
   public int roomCount(long account) {
     return roomsOf(account).size();
   }

@@ -38,6 +38,7 @@ final class AdministratorsTest {
       ACCOUNT_SESSIONS | {'username':'<target>'}
       END_ACCOUNT_SESSION | {'username':'<target>','session':<session>}
       GIVE_ROOM | {'room':'#<target>','username':'<target>'}
+      SET_EXTERNAL | {'username':'<target>','remove':true}
       RESET_PASSWORD | {'username':'<target>','password':'kibomu-tasole'}
       PREVIEW_HAND_OVER | {'username':'<target>'}
       DISABLE_ACCOUNT | {'username':'<target>'}
@@ -46,6 +47,7 @@ final class AdministratorsTest {
       SET_BOT | {'username':'<target>-2','responsible':'<target>'}
       SET_REGISTRATION | {'registration':'guests'}
       ISSUE_INVITE_CODE | {'invite_code':'kibomu-tasole-refina'}
+      ISSUE_EXTERNAL_LINK | {'invite_code':'tasole-kibomu-refina','rooms':['#<target>']}
       ALL_INVITE_CODES | {}
       ANNOUNCE | {'text':'hello'}
       FILE_USAGE | {}

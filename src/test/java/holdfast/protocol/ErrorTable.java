@@ -517,6 +517,12 @@ public final class ErrorTable {
       SET_SSO_REQUIRED | operator | {'required':true} | BAD_REQUEST
       SET_SSO_REQUIRED | operator | {} | BAD_REQUEST
 
+      ISSUE_EXTERNAL_LINK | alice | {'invite_code':'kibomu-tasole-refina','rooms':['#open']} | FORBIDDEN
+      ISSUE_EXTERNAL_LINK | operator | {'invite_code':'kibomu-tasole-refina','rooms':[]} | BAD_REQUEST
+      ISSUE_EXTERNAL_LINK | operator | {'invite_code':'kibomu-tasole-refina','rooms':['#over']} | NO_SUCH_ROOM
+      SET_EXTERNAL | alice | {'username':'bob'} | FORBIDDEN
+      SET_EXTERNAL | operator | {} | BAD_REQUEST
+      SET_EXTERNAL | operator | {'username':'no-such'} | NO_SUCH_USER
       SET_SSO_EXEMPT | alice | {'username':'alice'} | FORBIDDEN
       SET_SSO_EXEMPT | operator | {} | BAD_REQUEST
       SET_SSO_EXEMPT | operator | {'username':'no-such'} | NO_SUCH_USER

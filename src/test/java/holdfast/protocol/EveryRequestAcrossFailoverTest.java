@@ -47,6 +47,8 @@ final class EveryRequestAcrossFailoverTest {
           "SET_READ_ONLY",
           "SET_SSO_REQUIRED",
           "SET_SSO_EXEMPT",
+          "SET_EXTERNAL",
+          "ISSUE_EXTERNAL_LINK",
           "ISSUE_INVITE_CODE",
           "ALL_INVITE_CODES",
           "ACCOUNTS",

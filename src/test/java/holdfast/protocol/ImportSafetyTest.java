@@ -119,10 +119,12 @@ final class ImportSafetyTest {
 
     run(0, tempDir, "registration", "invite");
     assertContains(
-        importing(0, "slack", "--yes"), "adds the --owner): #deserted", "for one): temp");
+        importing(0, "slack", "--yes"),
+        "adds the --owner): #deserted",
+        "limited to their rooms: temp");
     assertEquals("see [private channel] and #kiln", history("#kiln").at("/0/text").asString());
-    assertFalse(Files.readString(tempDir.resolve("slack.import/links.tsv")).contains("temp\t"));
-    run(0, tempDir, "user", "claim", "temp");
+    assertContains(Files.readString(tempDir.resolve("slack.import/links.tsv")), "temp\t");
+    assertContains(run(0, tempDir, "user", "list", "temp"), "external");
   }
 
   @Test
@@ -296,6 +298,7 @@ final class ImportSafetyTest {
     servers.register("system");
     servers.register("system-2");
     servers.register("a..b.");
+    run(0, tempDir, "user", "external", "system-2");
     reader.ok("CREATE_ROOM", "{'room':'#town-square','private':true}");
     reader.ok("SET_ROOM", "{'room':'#town-square','title':'%s'}".formatted("t".repeat(70)));
     reader.ok("SEND", "{'to':'#town-square','text':'ask @system.'}");
@@ -313,6 +316,7 @@ final class ImportSafetyTest {
     List<String> lines = Files.readAllLines(first.resolve("import.jsonl"));
     JsonNode all = JsonMapper.shared().readTree(lines.toString());
     assertEquals(64, all.findValue("channel").path("display_name").asString().length());
+    assertContains(lines.toString(), "\"roles\":\"system_guest\"", "team_guest");
     assertEquals("ask @system-3.", all.findValue("message").asString());
     assertEquals(List.of("+1"), all.findValue("reactions").findValuesAsString("emoji_name"));
 

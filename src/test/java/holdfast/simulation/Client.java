@@ -396,6 +396,12 @@ final class Client {
       long ageMs = made % 5 == 0 ? 0 : 1;
       return request(0, "retention", key -> time -> new Command.SetRetention(time, key, ageMs));
     }
+    if (made % 15 == 8 && hasVersion(Command.VERSION_1_6)) {
+      long other = world.knownIds().anyAccount(random).orElse(self);
+      boolean remove = made % 2 == 1;
+      return request(
+          0, "external", key -> time -> new Command.SetExternal(time, key, other, remove));
+    }
     if (made % 3 == 2 && hasVersion(Command.VERSION_1_1)) {
       AdminWorkload.Draft draft =
           made % 60 == 29 && hasVersion(Command.VERSION_1_6)

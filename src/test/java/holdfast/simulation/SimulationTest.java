@@ -36,6 +36,7 @@ final class SimulationTest {
           Invariants.MIGRATION,
           "Withdraw",
           "SetAdministrator",
+          "SetExternal",
           "CreateAccount",
           "ResetPassword",
           "DisableAccount",

@@ -159,8 +159,8 @@ final class LiveFlipTest {
           store.reads().run(view -> view.mentions(account).page(false, Long.MAX_VALUE, 100)));
       reads.add(store ->
           store.reads().run(view -> view.lists().rooms(account, "*", Optional.empty(), 100)));
-      reads.add(
-          store -> store.reads().run(view -> view.lists().users("*", "*", Optional.empty(), 100)));
+      reads.add(store ->
+          store.reads().run(view -> view.lists().users(0, "*", "*", Optional.empty(), 100)));
       reads.add(store -> store.reads().run(view -> view.rows().preferences(account, "", 100)));
       reads.add(store -> store.reads().run(view -> view.rows().sessions(account)));
       reads.add(store -> store.reads().run(view -> view.lists().invitations(account)));
@@ -168,7 +168,8 @@ final class LiveFlipTest {
     for (long room : model.roomIds()) {
       reads.add(
           store -> store.reads().run(view -> view.lists().members(room, Optional.empty(), 100)));
-      reads.add(store -> store.reads().run(view -> view.lists().bans(room, Optional.empty(), 100)));
+      reads.add(
+          store -> store.reads().run(view -> view.lists().bans(0, room, Optional.empty(), 100)));
     }
     long reader = model.readers().getFirst();
     for (ConversationId conversation : model.readable()) {

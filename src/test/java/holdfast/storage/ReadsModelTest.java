@@ -164,7 +164,7 @@ final class ReadsModelTest {
       for (long room : model.state().roomsOf(account)) {
         assertEquals(
             model.state().bans(room).stream().map(RoomBan::time).sorted().toList(),
-            reads.run(view -> view.lists().bans(room, Optional.empty(), 1_000)).items().stream()
+            reads.run(view -> view.lists().bans(0, room, Optional.empty(), 1_000)).items().stream()
                 .map(BanRow::time)
                 .sorted()
                 .toList(),
@@ -335,7 +335,7 @@ final class ReadsModelTest {
       assertEquals(
           model.users(pattern),
           pages(
-              after -> reads.run(view -> view.lists().users(pattern, "", after, limit)),
+              after -> reads.run(view -> view.lists().users(0, pattern, "", after, limit)),
               Account::username),
           where + " " + pattern.length());
     }

@@ -113,6 +113,8 @@ final class RandomWrites {
       ANNOUNCE {'text':'news $n'}
       REMOVE_FILES {'files':['$secret']}
       SET_SSO_REQUIRED {'required':$flag}
+      SET_EXTERNAL {'username':'$user','remove':$flag}
+      ISSUE_EXTERNAL_LINK {'invite_code':'$code','rooms':['$room']}
       SET_SSO_EXEMPT {'username':'$user','remove':$flag}
       SET_READ_ONLY {'read_only':$rarely}
       SET_ADMINISTRATOR {'username':'$user','remove':$flag}

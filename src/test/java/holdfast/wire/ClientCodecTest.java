@@ -710,6 +710,7 @@ class ClientCodecTest {
             true,
             true,
             false,
+            false,
             Optional.of("bye"),
             Optional.of(5L),
             CURSOR));
@@ -851,6 +852,8 @@ class ClientCodecTest {
             "SET_RETENTION",
             "SET_SSO_REQUIRED",
             "SET_SSO_EXEMPT",
+            "SET_EXTERNAL",
+            "ISSUE_EXTERNAL_LINK",
             "ALL_INVITE_CODES",
             "ISSUE_INVITE_CODE",
             "ACCOUNTS",

@@ -58,6 +58,9 @@ public interface ChatSession {
   /// client is unauthenticated or no server has a web port. Does not block.
   Optional<String> fileLink(String file);
 
+  /// Returns whether the signed-in account is external. Does not block.
+  boolean isExternal();
+
   /// Returns the cluster time in ms since the epoch. Compare the times of messages and events with
   /// this value, never with the local clock. The value may lag behind the time of the newest
   /// message by one heartbeat interval. Does not block.

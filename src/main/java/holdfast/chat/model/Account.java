@@ -117,6 +117,11 @@ public record Account(
         newKind);
   }
 
+  /// Returns whether the account is limited to its rooms; see `Visibility`.
+  public boolean isExternal() {
+    return kind == AccountKind.EXTERNAL;
+  }
+
   public boolean isDeleted() {
     return deleted > 0;
   }

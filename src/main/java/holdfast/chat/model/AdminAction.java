@@ -34,6 +34,10 @@ public record AdminAction(
     END_SESSION,
     APPOINT_ADMINISTRATOR,
     DISMISS_ADMINISTRATOR,
+    MAKE_EXTERNAL,
+    END_EXTERNAL,
+    /// A link for external accounts was created or updated. `detail` is its number of uses.
+    ISSUE_EXTERNAL_LINK,
     /// The registration mode was changed. `detail` is the new `Registration`.
     SET_REGISTRATION,
     /// An invite code was created or updated. `detail` is its number of uses.

@@ -1,6 +1,7 @@
 package holdfast.chat.model;
 
 import java.util.HexFormat;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /// A secret code that lets a user sign up and join a room. Only its digest is stored.
@@ -12,7 +13,13 @@ import java.util.regex.Pattern;
 /// @param until when the code expires, in ms since the epoch
 /// @param made the id of the command that created the code; a member who is kicked after that
 ///   command cannot rejoin with the code
-public record InviteCode(Digest code, long room, long by, long uses, long until, long made) {
+/// @param externalRooms for a link that creates external accounts, the rooms that they join; `room`
+///   is then 0. Rooms that have since been closed stay in the list
+public record InviteCode(
+    Digest code, long room, long by, long uses, long until, long made, List<Long> externalRooms) {
+  /// The maximum number of rooms of a link for external accounts.
+  public static final int EXTERNAL_ROOMS_MAX = 20;
+
   /// The maximum number of uses of one code.
   public static final int USES_MAX = 1_000;
 
@@ -24,6 +31,19 @@ public record InviteCode(Digest code, long room, long by, long uses, long until,
 
   private static final String ID_PREFIX = "id-";
   private static final Pattern ID_PATTERN = Pattern.compile(ID_PREFIX + "[0-9a-f]{16}");
+
+  public InviteCode {
+    externalRooms = List.copyOf(externalRooms);
+  }
+
+  /// Creates a code for ordinary accounts.
+  public InviteCode(Digest code, long room, long by, long uses, long until, long made) {
+    this(code, room, by, uses, until, made, List.of());
+  }
+
+  public boolean isExternal() {
+    return !externalRooms.isEmpty();
+  }
 
   /// Returns the digest under which a code is stored.
   public static Digest digest(String code) {
@@ -64,6 +84,6 @@ public record InviteCode(Digest code, long room, long by, long uses, long until,
 
   /// Returns a copy with one use fewer.
   public InviteCode used() {
-    return new InviteCode(code, room, by, uses - 1, until, made);
+    return new InviteCode(code, room, by, uses - 1, until, made, externalRooms);
   }
 }

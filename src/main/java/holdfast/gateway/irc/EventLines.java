@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The format in which events and messages are sent to an IRC client. Clients whose `EventLines`
 /// are equal share the same bytes, so an event is encoded only once for all of them. Those bytes
@@ -160,7 +161,12 @@ record EventLines(
     if (!event.guest()) {
       tags.put("account", event.by());
     }
-    return lines.stream().map(line -> line.tagged(tags)).toList();
+    Stream<ServerLine> notice =
+        event.external()
+            ? Stream.of(
+                new ServerLine(shared.name(), "NOTICE", room, event.username() + " is external"))
+            : Stream.empty();
+    return Stream.concat(lines.stream().map(line -> line.tagged(tags)), notice).toList();
   }
 
   private ServerLine away(ServerEvent.Presence presence) {

@@ -111,8 +111,11 @@ final class Profiles {
   }
 
   private static boolean shouldNotify(IrcClient client, IrcClient other) {
+    // Anyone can be monitored by name, even an account that does not exist for an external one.
     boolean isWatching =
-        other.has(Capability.EXTENDED_MONITOR) && other.monitored().contains(client.nick());
+        other.has(Capability.EXTENDED_MONITOR)
+            && !other.session().isExternal()
+            && other.monitored().contains(client.nick());
     return other.has(Capability.AWAY_NOTIFY)
         && !other.nick().equals(client.nick())
         && (isWatching || !Collections.disjoint(other.rooms(), client.rooms()));

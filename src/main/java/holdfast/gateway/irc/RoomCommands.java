@@ -160,6 +160,9 @@ final class RoomCommands {
     info.map(OkPayload.RoomInfo::topic)
         .filter(topic -> !topic.isEmpty())
         .ifPresent(topic -> reply.numeric(Numeric.TOPIC, room, topic));
+    if (info.filter(found -> found.external() > 0).isPresent()) {
+      reply.line("NOTICE", room, "External people can read this room");
+    }
     if (client.has(Capability.READ_MARKER)) {
       client.markers().show(reply, room);
     }

@@ -12,6 +12,8 @@ import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.service.login.PasswordHasher;
 import holdfast.service.request.NameResolver;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// Builds the command for a change by an operator or administrator, as `WriteCommands` does for a
@@ -72,6 +74,8 @@ final class AdminCommands {
               UNSTAMPED, key, create.username(), hasher.hash(create.password(), HASHING_ORIGIN));
       case UserAdmin.SetAdministrator set ->
           new Command.SetAdministrator(UNSTAMPED, key, names.account(set.username()), set.remove());
+      case UserAdmin.SetExternal set ->
+          new Command.SetExternal(UNSTAMPED, key, names.account(set.username()), set.remove());
       case UserAdmin.SetRegistration set ->
           new Command.SetRegistration(
               UNSTAMPED, key, Registration.of(set.registration()).orElseThrow());
@@ -92,6 +96,15 @@ final class AdminCommands {
               roomOfCode(names, key.account(), issue.room()),
               issue.uses(),
               issue.days());
+      case UserAdmin.IssueExternalLink issue ->
+          new Command.SetInviteCode(
+              UNSTAMPED,
+              key,
+              InviteCode.digest(issue.inviteCode()),
+              0,
+              issue.uses(),
+              issue.days(),
+              rooms(names, key.account(), issue.rooms()));
       case UserAdmin.GiveRoom give ->
           new Command.GiveRoom(
               UNSTAMPED,
@@ -119,6 +132,15 @@ final class AdminCommands {
   static long accountOrNone(NameResolver names, Optional<String> username)
       throws RequestRejectedException {
     return username.isPresent() ? names.account(username.get()) : 0;
+  }
+
+  private static List<Long> rooms(NameResolver names, long by, List<String> rooms)
+      throws RequestRejectedException {
+    List<Long> ids = new ArrayList<>();
+    for (String room : rooms) {
+      ids.add(names.administeredRoom(room, by));
+    }
+    return ids;
   }
 
   /// Returns the id of the room for a new invite code, or 0 if the code belongs to no room.

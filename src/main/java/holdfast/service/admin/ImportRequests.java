@@ -237,7 +237,8 @@ final class ImportRequests {
         NameSyntax.foldForSearch(request.name()),
         request.disabled(),
         request.existing(),
-        request.face());
+        request.face(),
+        request.external());
   }
 
   private Command.Write command(ImportAdmin.ImportRoom request) {

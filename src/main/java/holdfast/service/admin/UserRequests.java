@@ -135,8 +135,8 @@ final class UserRequests {
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     OptionalLong room = by == OPERATOR ? OptionalLong.empty() : OptionalLong.of(0);
-    return Queries.codes(
-        reads.run(view -> view.lists().inviteCodes(room, request.after(), request.limit())));
+    return messages.codes(
+        reads.run(view -> view.lists().inviteCodes(room, request.after(), request.limit())), by);
   }
 
   /// Returns a page of the messages that an account wrote and received. Each page is a linearizable

@@ -304,6 +304,7 @@ public final class LoginHandler {
     long since = Math.max(account.lastSeen() - SEEN_LATE_MS_MAX, views.time() - ANNOUNCED_MS_MAX);
     return reads.run(view -> view.lists().announcementsSince(since, ANNOUNCEMENTS_MAX)).stream()
         .filter(announced -> announced.id() <= until)
+        .filter(announced -> reads.run(view -> view.visibility().receives(account.id(), announced)))
         .map(a -> new OkPayload.Announcement(a.text(), a.time()))
         .toList();
   }

@@ -12,6 +12,7 @@ import holdfast.node.ReadConsistency;
 import holdfast.session.ClientConnection;
 import holdfast.storage.Reads;
 import holdfast.util.ClusterTime;
+import java.util.List;
 import java.util.Optional;
 
 /// Checks registrations before their passwords are hashed, so that no hash is computed for a
@@ -119,11 +120,21 @@ public final class RegistrationGate {
     checkCode(inviteCode, origin);
     Optional<InviteCode> code =
         reads.run(view -> view.rows().inviteCode(InviteCode.digest(inviteCode)));
+    // The title is left out, because the link's creator may have lost access to the room.
+    List<String> externalRooms =
+        code.map(InviteCode::externalRooms).orElse(List.of()).stream()
+            .flatMap(id -> reads.room(id).stream())
+            .filter(room -> !room.closed())
+            .map(Room::name)
+            .toList();
     return new OkPayload.Invitation(
-        code.flatMap(found -> reads.room(found.room())).map(Room::name),
+        code.flatMap(found -> reads.room(found.room()))
+            .map(Room::name)
+            .or(() -> externalRooms.stream().findFirst()),
         code.flatMap(found -> reads.account(found.by())).map(Account::username),
         code.map(found -> reads.run(view -> view.rows().roomOptions(found.room())).title())
-            .filter(title -> !title.isEmpty()));
+            .filter(title -> !title.isEmpty()),
+        externalRooms);
   }
 
   private boolean isValid(String inviteCode) {

@@ -269,6 +269,7 @@ public final class Queries {
     }
     return new OkPayload.Unreached(
         addressees.stream()
+            .filter(id -> names.knows(id, login))
             .flatMap(id -> reads.account(id).stream())
             .filter(account -> !account.username().endsWith(Webhook.SUFFIX))
             .flatMap(account ->
@@ -374,7 +375,7 @@ public final class Queries {
       throws RequestRejectedException {
     SearchQuery query = SearchQuery.parse(request.query()).orElseThrow();
     if (query.from().isPresent()) {
-      long _ = names.account(query.from().get());
+      long _ = names.account(query.from().get(), login);
     }
     Optional<String> conversationName =
         query.in().isPresent()
@@ -554,19 +555,19 @@ public final class Queries {
                     accountNames(thread.repliers()),
                     thread.lastSeq(),
                     thread.deleted())),
-        /* mentions= */ message.isImported() ? mentions(message.text()) : List.of());
+        /* mentions= */ message.isImported() ? mentions(message.text(), login) : List.of());
   }
 
   /// Returns the names mentioned in an imported message. The names must be parsed from the text:
   /// imported messages notify no one, so no mentions are stored for them.
-  private List<String> mentions(String text) {
+  private List<String> mentions(String text, Login login) {
     if (!Mentions.mayBeIn(text)) {
       return List.of();
     }
     List<String> known = new ArrayList<>();
     int unknown = 0;
     for (String name : Mentions.namesInProse(text)) {
-      if (NameSyntax.mentionsAll(name) || nameCache.accountId(name).isPresent()) {
+      if (NameSyntax.mentionsAll(name) || names.findAccount(name, login).isPresent()) {
         known.add(name);
       } else if (++unknown == UNKNOWN_MENTIONS_MAX) {
         break;
@@ -600,6 +601,7 @@ public final class Queries {
                     roomPattern(request.pattern()),
                     request.after(),
                     request.limit()));
+    Map<Long, Long> externals = reads.run(view -> view.lists().externalMembers());
     List<OkPayload.RoomInfo> rooms = new ArrayList<>();
     long bytes = 0;
     for (RoomRow row : page.items()) {
@@ -619,6 +621,7 @@ public final class Queries {
               row.member(),
               row.invited(),
               OkPayload.RoomOptionsInfo.of(options),
+              externals.getOrDefault(row.room().id(), 0L),
               options.isArchived() && reads.run(view -> view.rooms().wasReadOnly(row.room().id())),
               isNamedByOwner
                   ? reads.run(view -> view.rooms().deletedMessages(row.room().id()))
@@ -639,7 +642,7 @@ public final class Queries {
         reads.run(view -> view.lists().members(room, request.after(), request.limit()));
     // Any account that is allowed to join the room may also list its members.
     boolean mayJoin =
-        !reads.room(room).map(Room::isPrivate).orElse(false)
+        names.isPublic(room, login)
             && !reads.run(view -> view.rows().isBanned(room, login.account()));
     if (!mayJoin) {
       names.requireMember(room, request.room(), login);
@@ -663,7 +666,9 @@ public final class Queries {
                         || reads.run(view -> view.rows().roomOptions(room)).isGroup())
                 .isPresent();
     List<String> invited =
-        listsInvited ? reads.run(view -> view.lists().invitees(room)) : List.of();
+        listsInvited
+            ? names.withoutHidden(reads.run(view -> view.lists().invitees(room)), login)
+            : List.of();
     boolean hasLinks =
         listsInvited
             && !reads
@@ -680,7 +685,8 @@ public final class Queries {
   private OkPayload bans(ClientRequest.Bans request, Login login) throws RequestRejectedException {
     long room = names.room(request.room(), login);
     Page<BanRow> page =
-        reads.run(view -> view.lists().bans(room, request.after(), request.limit()));
+        reads.run(
+            view -> view.lists().bans(login.account(), room, request.after(), request.limit()));
     RoomMember self = names.requireMember(room, request.room(), login);
     if (self.role().compareTo(RoomRole.MODERATOR) < 0) {
       throw new RequestRejectedException(
@@ -724,17 +730,26 @@ public final class Queries {
       throw new RequestRejectedException(
           ErrorCode.FORBIDDEN, "only an owner of the room can see its invite codes");
     }
-    return codes(page);
+    return codes(page, login.account());
   }
 
-  public static OkPayload codes(Page<InviteCodeRow> page) {
+  /// Describes invite codes for `viewer`, which is an account, or 0 for an operator.
+  public OkPayload codes(Page<InviteCodeRow> page, long viewer) {
     return new OkPayload.InviteCodes(
-        page.items().stream()
-            .map(row ->
-                new OkPayload.InviteCodeInfo(
-                    row.id(), row.room(), row.uses(), row.until(), row.by()))
-            .toList(),
-        page.more());
+        page.items().stream().map(row -> code(row, viewer)).toList(), page.more());
+  }
+
+  private OkPayload.InviteCodeInfo code(InviteCodeRow row, long viewer) {
+    List<String> shown =
+        row.externalRooms().stream().flatMap(room -> roomName(room, viewer).stream()).toList();
+    return new OkPayload.InviteCodeInfo(
+        row.id(),
+        row.room(),
+        row.uses(),
+        row.until(),
+        row.by(),
+        Optional.of(shown).filter(_ -> !row.externalRooms().isEmpty()),
+        row.externalRooms().size() - shown.size());
   }
 
   /// Prepends `#` to a pattern that omits it, because all room names start with it.
@@ -832,8 +847,12 @@ public final class Queries {
   }
 
   /// Checks whether a name is taken. The name of a deleted account counts as taken.
-  OkPayload.Existence exists(ClientRequest.Exists request) {
-    return new OkPayload.Existence(reads.accountNamed(request.username()).isPresent());
+  OkPayload.Existence exists(ClientRequest.Exists request, Login login) {
+    return new OkPayload.Existence(
+        reads
+            .accountNamed(request.username())
+            .filter(account -> names.knows(account.id(), login))
+            .isPresent());
   }
 
   private OkPayload users(ClientRequest.Users request, Login login) {
@@ -842,6 +861,7 @@ public final class Queries {
         reads.run(view ->
             view.lists()
                 .users(
+                    login.account(),
                     request.pattern(),
                     request.name().map(NameSyntax::foldForSearch).orElse(""),
                     request.after(),
@@ -867,13 +887,14 @@ public final class Queries {
   }
 
   private OkPayload profiles(ClientRequest.Profiles request, Login login) {
-    boolean isOwnRequested = request.usernames().contains(nameCache.accountName(login.account()));
+    List<String> usernames = names.withoutHidden(request.usernames(), login);
+    boolean isOwnRequested = usernames.contains(nameCache.accountName(login.account()));
     return new OkPayload.Profiles(
         reads.run(view ->
-            request.usernames().stream()
+            usernames.stream()
                 .flatMap(username -> profile(view, login, username, request.faces()).stream())
                 .toList()),
-        reads.run(view -> view.lists().deletedAccounts(request.usernames())),
+        reads.run(view -> view.lists().deletedAccounts(usernames)),
         isOwnRequested
             ? Optional.of(reads.run(view -> view.rows().isAdministrator(login.account())))
             : Optional.empty());

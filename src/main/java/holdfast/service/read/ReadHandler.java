@@ -75,7 +75,9 @@ public final class ReadHandler {
     limits.onExists(connection.allowance());
     gate.checkAvailable();
     awaitState(request.header());
-    return consistency.confirmed(() -> queries.exists(request), existence -> !existence.exists());
+    return consistency.confirmed(
+        () -> queries.exists(request, connection.login().orElse(Login.NONE)),
+        existence -> !existence.exists());
   }
 
   private void readWhenReady(

@@ -118,6 +118,12 @@ public final class AuditLog {
           Optional.of("end session " + r.session() + " of " + r.username());
       case UserAdmin.CreateAccount r -> Optional.of("create account " + r.username());
       case UserAdmin.CreateAdministrator r -> Optional.of("create administrator " + r.username());
+      case UserAdmin.SetExternal r ->
+          Optional.of("make %s %s".formatted(r.username(), r.remove() ? "ordinary" : "external"));
+      case UserAdmin.IssueExternalLink r ->
+          Optional.of(
+              "set a link for external accounts in %s: %d uses, %d days"
+                  .formatted(String.join(" ", r.rooms()), r.uses(), r.days()));
       case UserAdmin.SetAdministrator r ->
           Optional.of((r.remove() ? "dismiss" : "appoint") + " administrator " + r.username());
       case UserAdmin.AdminActions _, UserAdmin.FileUsage _ -> Optional.empty();

@@ -50,7 +50,7 @@ public final class NameResolver {
   public ConversationId conversation(String name, Login login) throws RequestRejectedException {
     return name.startsWith("#")
         ? ConversationId.room(room(name, login))
-        : ConversationId.direct(login.account(), account(name.substring(1)));
+        : ConversationId.direct(login.account(), account(name.substring(1), login));
   }
 
   /// Resolves a conversation and checks that this login takes part in it.
@@ -81,8 +81,7 @@ public final class NameResolver {
   public ConversationId conversationOfMessage(String name, Login login)
       throws RequestRejectedException {
     ConversationId conversation = conversation(name, login);
-    if (conversation.isRoom()
-        && reads.room(conversation.roomId()).map(Room::isPrivate).orElse(false)) {
+    if (conversation.isRoom() && !isPublic(conversation.roomId(), login)) {
       requireMember(conversation.roomId(), name, login);
     }
     return conversation;
@@ -116,12 +115,46 @@ public final class NameResolver {
     return room > since && reads.run(view -> view.rooms().hasReplacedAnother(room, since));
   }
 
+  /// Returns whether the login may see and join the room without an invitation.
+  public boolean isPublic(long room, Login login) {
+    return reads.room(room).filter(found -> isPublic(found, login)).isPresent();
+  }
+
+  private boolean isPublic(Room room, Login login) {
+    return nameCache.isExternal(login)
+        ? reads.run(view -> view.visibility().isPublicFor(login.account(), room))
+        : !room.isPrivate();
+  }
+
+  /// Returns the id of any account, for an operator or administrator.
   public long account(String username) throws RequestRejectedException {
-    Optional<Long> id = nameCache.accountId(username);
-    if (id.isEmpty()) {
-      throw new RequestRejectedException(ErrorCode.NO_SUCH_USER, "no account is named " + username);
-    }
-    return id.get();
+    return account(username, Login.NONE);
+  }
+
+  /// Returns the id of the account `username`, or throws if it does not exist for this login.
+  public long account(String username, Login login) throws RequestRejectedException {
+    return findAccount(username, login)
+        .orElseThrow(() ->
+            new RequestRejectedException(
+                ErrorCode.NO_SUCH_USER, "no account is named " + username));
+  }
+
+  /// Resolves an account like `account`, but returns empty instead of throwing.
+  public Optional<Long> findAccount(String username, Login login) {
+    return nameCache.accountId(username).filter(id -> knows(id, login));
+  }
+
+  /// Returns whether the account exists for this login.
+  public boolean knows(long account, Login login) {
+    return !nameCache.isExternal(login)
+        || reads.run(view -> view.visibility().knows(login.account(), account));
+  }
+
+  /// Returns those of the names that are not hidden from this login.
+  public List<String> withoutHidden(List<String> usernames, Login login) {
+    return nameCache.isExternal(login)
+        ? usernames.stream().filter(name -> findAccount(name, login).isPresent()).toList()
+        : usernames;
   }
 
   /// Returns the id of the room `name`, or throws if there is no such room or it has been closed. A
@@ -200,14 +233,17 @@ public final class NameResolver {
   public Optional<Long> findRoom(String name, Login login) {
     // Do not add the result to the cache: the room could be closed or made private between the read
     // and the insertion. Only the replica thread adds rooms to the cache.
-    return nameCache.cachedRoomId(name).or(() -> uncachedRoom(name, login));
+    return nameCache
+        .cachedRoomId(name)
+        .filter(_ -> !nameCache.isExternal(login))
+        .or(() -> uncachedRoom(name, login));
   }
 
   /// Reads a room from the database. Performs the same reads for a missing room as for a private
   /// room, so that the response time does not reveal whether a private room exists.
   private Optional<Long> uncachedRoom(String name, Login login) {
     Optional<Room> room = reads.roomNamed(name);
-    if (room.isPresent() && !room.get().isPrivate()) {
+    if (room.isPresent() && isPublic(room.get(), login)) {
       return room.map(Room::id);
     }
     long id = room.map(Room::id).orElse(0L);

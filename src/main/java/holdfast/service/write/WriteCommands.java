@@ -86,9 +86,9 @@ public final class WriteCommands {
               NameSyntax.foldForSearch(set.name().orElse("")),
               set.face());
       case ClientRequest.Block block ->
-          new Command.Block(UNSTAMPED, key, names.account(block.username()));
+          new Command.Block(UNSTAMPED, key, names.account(block.username(), login));
       case ClientRequest.Unblock unblock ->
-          new Command.Unblock(UNSTAMPED, key, names.account(unblock.username()));
+          new Command.Unblock(UNSTAMPED, key, names.account(unblock.username(), login));
     };
   }
 
@@ -234,7 +234,7 @@ public final class WriteCommands {
     return switch (write) {
       case ClientRequest.CreateRoom create ->
           new Command.CreateRoom(UNSTAMPED, key, create.room(), create.topic(), create.isPrivate());
-      case ClientRequest.CreateGroup group -> createGroup(group, key);
+      case ClientRequest.CreateGroup group -> createGroup(group, login, key);
       case ClientRequest.SetRoom set -> setRoom(set, login, key);
       case ClientRequest.JoinRoom join ->
           new Command.JoinRoom(UNSTAMPED, key, names.room(join.room(), login));
@@ -245,26 +245,26 @@ public final class WriteCommands {
           new Command.DeleteRoom(UNSTAMPED, key, names.forWrite(key).room(delete.room(), login));
       // Resolve the account before the room, because PROTOCOL specifies that order of errors.
       case ClientRequest.Invite invite -> {
-        long account = names.account(invite.username());
+        long account = names.account(invite.username(), login);
         yield new Command.Invite(
             UNSTAMPED, key, names.forWrite(key).room(invite.room(), login), account);
       }
       case ClientRequest.Kick kick -> {
-        long account = names.account(kick.username());
+        long account = names.account(kick.username(), login);
         yield new Command.Kick(
             UNSTAMPED, key, names.forWrite(key).room(kick.room(), login), account, kick.reason());
       }
       case ClientRequest.Ban ban -> {
-        long account = names.account(ban.username());
+        long account = names.account(ban.username(), login);
         yield new Command.Ban(UNSTAMPED, key, names.forWrite(key).room(ban.room(), login), account);
       }
       case ClientRequest.Unban unban -> {
-        long account = names.account(unban.username());
+        long account = names.account(unban.username(), login);
         yield new Command.Unban(
             UNSTAMPED, key, names.forWrite(key).room(unban.room(), login), account);
       }
       case ClientRequest.SetRole set -> {
-        long account = names.account(set.username());
+        long account = names.account(set.username(), login);
         yield new Command.SetRole(
             UNSTAMPED,
             key,
@@ -303,11 +303,11 @@ public final class WriteCommands {
     };
   }
 
-  private Command.Write createGroup(ClientRequest.CreateGroup group, RequestKey key)
+  private Command.Write createGroup(ClientRequest.CreateGroup group, Login login, RequestKey key)
       throws RequestRejectedException {
     List<Long> accounts = new ArrayList<>();
     for (String username : group.usernames()) {
-      accounts.add(names.account(username));
+      accounts.add(names.account(username, login));
     }
     return new Command.CreateGroup(UNSTAMPED, key, group.room(), group.title(), accounts);
   }

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Looks up chat rows by key on one connection, and maps rows to model objects.
 public final class ChatRows {
@@ -44,8 +45,10 @@ public final class ChatRows {
       "SELECT account, id, client, begin, last_seen, ended, asker, push_endpoint, push_p256dh,"
           + " push_auth FROM login_session WHERE account = ?";
 
-  static final String INVITE_CODES =
-      "SELECT high, low, room, by, uses, until, made FROM invite_code";
+  /// Selects `*` like `ACCOUNT_COLUMNS`.
+  static final String INVITE_CODES = "SELECT * FROM invite_code";
+
+  private static final int INVITE_CODE_COLUMNS_BEFORE_6 = 7;
 
   static final String WEBHOOKS = "SELECT high, low, room, account, by, used FROM webhook";
 
@@ -417,7 +420,15 @@ public final class ChatRows {
         row.getLong(4),
         row.getLong(5),
         row.getLong(6),
-        row.getLong(7));
+        row.getLong(7),
+        row.getMetaData().getColumnCount() > INVITE_CODE_COLUMNS_BEFORE_6
+            ? ids(row.getString(8))
+            : List.of());
+  }
+
+  /// Decodes a list of ids that are separated by spaces.
+  static List<Long> ids(String text) {
+    return text.isEmpty() ? List.of() : Stream.of(text.split(" ", -1)).map(Long::valueOf).toList();
   }
 
   /// Returns the value of the column `message.notice`.

@@ -50,16 +50,19 @@ public final class ListReads {
   }
 
   /// Returns a query that selects the valid invite codes, as defined by `InviteRules.valid`.
-  private static String inviteCodes(String condition) {
+  private String inviteCodes(String condition) {
     return """
-    SELECT c.high, r.name, c.uses, c.until, a.username FROM invite_code c
+    SELECT c.high, r.name, c.uses, c.until, a.username, %s FROM invite_code c
       LEFT JOIN room r ON r.id = c.room LEFT JOIN account a ON a.id = c.by
       WHERE %s c.high > ?1 AND c.until > (SELECT time FROM state)
         AND (c.by = 0 OR c.room = 0 OR EXISTS (SELECT 1 FROM room_member m
           WHERE m.room = c.room AND m.account = c.by AND m.role = %d))
       ORDER BY c.high LIMIT ?2
     """
-        .formatted(condition, ChatRows.codeOf(RoomRole.OWNER));
+        .formatted(
+            Schema.isAtLeast(main, Schema.VERSION_1_6) ? "c.external_rooms" : "''",
+            condition,
+            ChatRows.codeOf(RoomRole.OWNER));
   }
 
   /// Returns the valid invite codes of `room`, ordered by id. If `room` is absent, returns the
@@ -80,7 +83,8 @@ public final class ListReads {
                 Optional.ofNullable(row.getString(2)),
                 row.getLong(3),
                 row.getLong(4),
-                Optional.ofNullable(row.getString(5))));
+                Optional.ofNullable(row.getString(5)),
+                ChatRows.ids(row.getString(6))));
     return Page.cut(found, limit);
   }
 
@@ -115,14 +119,17 @@ public final class ListReads {
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  /// Returns the accounts that are banned from a room, ordered by name.
-  public Page<BanRow> bans(long room, Optional<String> afterUsername, int limit) {
+  /// Returns the accounts that are banned from a room and exist for `viewer`, ordered by name.
+  public Page<BanRow> bans(long viewer, long room, Optional<String> afterUsername, int limit) {
     Page.checkLimit(limit);
     List<BanRow> found =
         main.query(
                 "SELECT a.username, m.username, b.time FROM ban b CROSS JOIN account a ON a.id = b.account"
                     + " JOIN account m ON m.id = b.by"
-                    + " WHERE b.room = ? AND a.username > ? ORDER BY a.username LIMIT ?")
+                    + " WHERE b.room = ?1 AND a.username > ?2 AND "
+                    + VisibilityReads.knows(main, "?4", "a.id")
+                    + " ORDER BY a.username LIMIT ?3")
+            .set(4, viewer)
             .set(1, room)
             .set(2, afterUsername.orElse(""))
             .set(3, limit + 1)
@@ -141,23 +148,26 @@ public final class ListReads {
         .reversed();
   }
 
-  /// Returns the existing accounts, ordered by name, whose usernames match `pattern` and whose real
-  /// names contain the text `folded` (see `Profile.folded`). A `*` in `pattern` matches any text.
-  public Page<Account> users(String pattern, String folded, Optional<String> after, int limit) {
+  /// Returns the accounts that exist for `viewer`, ordered by name, whose usernames match `pattern`
+  /// and whose real names contain the text `folded` (see `Profile.folded`). A `*` in `pattern`
+  /// matches any text.
+  public Page<Account> users(
+      long viewer, String pattern, String folded, Optional<String> after, int limit) {
     Page.checkLimit(limit);
-    return accounts("disabled = 0 AND " + HAS_REAL_NAME, pattern, folded, after, limit);
+    return accounts(viewer, "disabled = 0 AND " + HAS_REAL_NAME, pattern, folded, after, limit);
   }
 
   /// See `AdminReads.accounts`.
   Page<Account> accounts(String pattern, String folded, Optional<String> after, int limit) {
-    return accounts("instr(username, ?6) > 0 OR " + HAS_REAL_NAME, pattern, folded, after, limit);
+    return accounts(
+        0, "instr(username, ?6) > 0 OR " + HAS_REAL_NAME, pattern, folded, after, limit);
   }
 
   /// Returns a page of accounts.
   ///
   /// @param match the SQL condition for accounts that match `folded`, which is bound as parameter 6
   private Page<Account> accounts(
-      String match, String pattern, String folded, Optional<String> after, int limit) {
+      long viewer, String match, String pattern, String folded, Optional<String> after, int limit) {
     if (matchesNothing(pattern)) {
       return new Page<>(List.of(), false);
     }
@@ -168,12 +178,13 @@ public final class ListReads {
                 + " FROM account WHERE username > ?1 AND username >= ?2 AND username < ?3"
                 + " AND deleted = 0 AND username GLOB ?4 AND (?6 = '' OR "
                 + match
-                + ")"
+                + ") AND "
+                + VisibilityReads.knows(main, "?7", "account.id")
                 + " AND password_hash <> '"
                 + Webhook.NO_PASSWORD
                 + "' ORDER BY username LIMIT ?5");
     setNames(users, pattern, after, limit);
-    users.set(6, folded);
+    users.set(6, folded).set(7, viewer);
     return Page.cut(users.list(ChatRows::readAccount), limit);
   }
 
@@ -234,7 +245,9 @@ public final class ListReads {
                 + ", members, EXISTS (SELECT 1 FROM room_member m WHERE m.room = r.id AND m.account = ?6)"
                 + " AS inside, EXISTS (SELECT 1 FROM invitation i WHERE i.room = r.id AND i.account = ?6)"
                 + " AS invited FROM room r WHERE closed = 0 AND name > ?1 AND name >= ?2 AND name < ?3"
-                + " AND name GLOB ?4 AND (private = 0 OR inside OR invited OR "
+                + " AND name GLOB ?4 AND ("
+                + VisibilityReads.isPublicFor(main, "?6")
+                + " OR inside OR invited OR "
                 + RoomReads.mayReturn(main, "?6")
                 + ") ORDER BY name LIMIT ?5");
     setNames(rooms, pattern, after, limit);
@@ -244,6 +257,19 @@ public final class ListReads {
             new RoomRow(
                 ChatRows.readRoom(row), row.getLong(7), row.getBoolean(8), row.getBoolean(9)));
     return Page.cut(found, limit);
+  }
+
+  /// Maps each room that has enabled external members to their number.
+  public Map<Long, Long> externalMembers() {
+    if (!Schema.isAtLeast(main, Schema.VERSION_1_6)) {
+      return Map.of();
+    }
+    return main
+        .query(
+            "SELECT m.room FROM account a INDEXED BY external_account CROSS JOIN room_member m ON m.account = a.id WHERE a.kind = 'EXTERNAL' AND a.disabled = 0")
+        .list(row -> row.getLong(1))
+        .stream()
+        .collect(Collectors.groupingBy(room -> room, Collectors.counting()));
   }
 
   /// See `RoomReads.summaries`.
@@ -270,7 +296,7 @@ public final class ListReads {
     List<MemberRow> found =
         main.query(
                 "SELECT a.id, a.username, m.role, a.password_hash = '', "
-                    + (Schema.isAtLeast(main, Schema.VERSION_1_6) ? "a.kind" : "'ORDINARY'")
+                    + VisibilityReads.kind(main, "a")
                     + " FROM room_member m CROSS JOIN account a ON a.id = m.account"
                     + " WHERE m.room = ? AND a.username > ? ORDER BY a.username LIMIT ?")
             .set(1, room)
@@ -323,7 +349,12 @@ public final class ListReads {
   /// @param room the name of its room, if it has one
   /// @param by the name of the account that created it; empty for an operator
   public record InviteCodeRow(
-      String id, Optional<String> room, long uses, long until, Optional<String> by) {}
+      String id,
+      Optional<String> room,
+      long uses,
+      long until,
+      Optional<String> by,
+      List<Long> externalRooms) {}
 
   /// A member in the list of a room's members.
   ///

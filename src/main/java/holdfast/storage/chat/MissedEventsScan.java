@@ -3,6 +3,7 @@ package holdfast.storage.chat;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.EventFilter;
+import holdfast.chat.Visibility;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Message;
@@ -71,7 +72,11 @@ public final class MissedEventsScan {
     if (afterId > upToId || timelines.isLost(afterId)) {
       return new MissedEvents.TooOld();
     }
-    EventFilter filter = new EventFilter(account, rows.joined(account));
+    EventFilter filter =
+        new EventFilter(
+            account,
+            rows.joined(account),
+            new Visibility(new VisibilityReads(main, index)).isExternal(account));
     long end = timelines.idAt(EntryId.indexOf(afterId) + SCAN_IDS_MAX);
     ScanRange range = new ScanRange(afterId, afterPart, Math.min(upToId, end));
     readMessages(filter, range, limit);
@@ -79,7 +84,7 @@ public final class MissedEventsScan {
     readExpired(filter, range, limit);
     readMarks(filter, range, limit);
     readRoomEvents(filter, range, limit);
-    readAnnouncements(range, limit);
+    readAnnouncements(filter, range, limit);
     return range.page(upToId, limit);
   }
 
@@ -330,7 +335,7 @@ public final class MissedEventsScan {
         .map(room -> event.withTextOf(room, rows.roomOptions(room.id())));
   }
 
-  private void readAnnouncements(ScanRange range, int limit) {
+  private void readAnnouncements(EventFilter filter, ScanRange range, int limit) {
     int rowsMax = limit + ROWS_EXTRA;
     List<ChatEvent.Announced> found =
         main.query(
@@ -343,7 +348,7 @@ public final class MissedEventsScan {
     if (found.size() == rowsMax) {
       range.limitTo(found.getLast().id());
     }
-    range.events.addAll(found);
+    found.stream().filter(filter::accepts).forEach(range.events::add);
   }
 
   /// Returns the ids of the account's rooms as a JSON array, for use as an SQL parameter.

@@ -1,6 +1,7 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.OwnershipState;
+import holdfast.chat.Visibility;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.sqlite.Sqlite;
 
@@ -36,6 +37,10 @@ public final class ReadView {
 
   public ListReads lists() {
     return new ListReads(main);
+  }
+
+  public Visibility visibility() {
+    return new Visibility(new VisibilityReads(main, index));
   }
 
   public RoomReads rooms() {

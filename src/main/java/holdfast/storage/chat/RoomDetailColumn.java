@@ -4,6 +4,7 @@ import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.RoomChangeDetail;
 import holdfast.chat.RoomChangeDetail.AccountDeleted;
 import holdfast.chat.RoomChangeDetail.Banned;
+import holdfast.chat.RoomChangeDetail.External;
 import holdfast.chat.RoomChangeDetail.NewPosting;
 import holdfast.chat.RoomChangeDetail.NewRole;
 import holdfast.chat.RoomChangeDetail.NewTitle;
@@ -21,6 +22,7 @@ import java.util.Optional;
 /// different releases compare checksums of this column, so the encoding must not change.
 final class RoomDetailColumn {
   private static final String BANNED = "BANNED";
+  private static final String EXTERNAL = "EXTERNAL";
   private static final String ACCOUNT_DELETED = "GONE";
   private static final String ROOM_DELETED = "DELETED";
 
@@ -39,6 +41,7 @@ final class RoomDetailColumn {
       case PinnedMessage(long seq) -> Long.toString(seq);
       case Reason(String text) -> REASON_PREFIX + text;
       case Banned() -> BANNED;
+      case External() -> EXTERNAL;
       case AccountDeleted() -> ACCOUNT_DELETED;
       case RoomDeleted() -> ROOM_DELETED;
     };
@@ -55,7 +58,8 @@ final class RoomDetailColumn {
           case POSTING -> Posting.of(text).map(NewPosting::new);
           case PINNED, UNPINNED -> seq(text).map(PinnedMessage::new);
           case LEFT, KICKED -> departure(change, text);
-          case CREATED, JOINED, INVITED, UNINVITED, PRIVATE, PUBLIC, CLOSED -> Optional.empty();
+          case JOINED -> text.equals(EXTERNAL) ? Optional.of(new External()) : Optional.empty();
+          case CREATED, INVITED, UNINVITED, PRIVATE, PUBLIC, CLOSED -> Optional.empty();
         };
     return detail.orElseGet(None::new);
   }

@@ -952,6 +952,11 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public boolean shareRoom(long account, long other) {
+    return VisibilityReads.shareRoom(main, account, other);
+  }
+
+  @Override
   public void putInviteCode(InviteCode code) {
     main.query(
             "INSERT OR REPLACE INTO invite_code(high, low, room, by, uses, until, made)"
@@ -965,6 +970,14 @@ public final class SqliteChatState implements ChatState {
             code.until(),
             code.made())
         .update();
+    if (code.isExternal()) {
+      main.query("UPDATE invite_code SET external_rooms = ?3 WHERE high = ?1 AND low = ?2")
+          .with(code.code().high(), code.code().low())
+          .set(
+              3,
+              code.externalRooms().stream().map(String::valueOf).collect(Collectors.joining(" ")))
+          .update();
+    }
   }
 
   @Override

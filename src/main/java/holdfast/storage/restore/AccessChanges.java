@@ -58,17 +58,22 @@ public record AccessChanges(
     ADMINISTRATOR,
     PRIVATE_ROOM,
     BAN,
+    EXTERNAL,
     SETTING,
     PUBLIC_ROOM,
     DELETED_ROOM,
     REMOVED_TEXT
   }
 
-  /// One permission, or for [Kind#BAN] one prohibition.
+  /// One permission, or for [Kind#BAN] and [Kind#EXTERNAL] one prohibition.
   ///
   /// @param key identifies it within its kind
   /// @param account the account that has it or issued it, or 0
-  private record Grant(Kind kind, String key, long account, String name) {}
+  private record Grant(Kind kind, String key, long account, String name) {
+    boolean isProhibition() {
+      return kind == Kind.BAN || kind == Kind.EXTERNAL;
+    }
+  }
 
   private record RoomState(String name, boolean isPrivate, boolean isClosed) {}
 
@@ -144,10 +149,10 @@ public record AccessChanges(
   private static List<Grant> regained(Access then, Access later) {
     List<Grant> found = new ArrayList<>();
     then.grants().stream()
-        .filter(grant -> grant.kind() != Kind.BAN && !later.grants().contains(grant))
+        .filter(grant -> !grant.isProhibition() && !later.grants().contains(grant))
         .forEach(found::add);
     later.grants().stream()
-        .filter(grant -> grant.kind() == Kind.BAN && !then.grants().contains(grant))
+        .filter(grant -> grant.isProhibition() && !then.grants().contains(grant))
         .filter(ban -> then.accounts().containsKey(ban.account()))
         .forEach(found::add);
     if (then.registration().compareTo(later.registration()) < 0) {
@@ -282,6 +287,13 @@ public record AccessChanges(
               sqlite,
               Kind.ADMINISTRATOR,
               "SELECT '', id, username FROM administrator JOIN account ON id = account"));
+    }
+    if (Schema.isAtLeast(sqlite, Schema.VERSION_1_6)) {
+      all.addAll(
+          query(
+              sqlite,
+              Kind.EXTERNAL,
+              "SELECT '', id, username FROM account WHERE kind = 'EXTERNAL'"));
     }
     return all;
   }

@@ -252,8 +252,11 @@ final class SchemaSteps {
               // The name of an AccountKind. ChatRows reads it as the first of the new columns.
               new Column("account", "kind", "TEXT", "'ORDINARY'"),
               // The account that is responsible for a bot, or 0.
-              new Column("account", "responsible", "INTEGER", "0")),
+              new Column("account", "responsible", "INTEGER", "0"),
+              // See InviteCode. The ids are separated by spaces.
+              new Column("invite_code", "external_rooms", "TEXT", "''")),
           """
+          CREATE INDEX external_account ON account(id) WHERE kind = 'EXTERNAL';
           CREATE INDEX account_by_responsible ON account(responsible) WHERE responsible <> 0;
           -- See KeeperRules.onOwnerDisabled. role 2: owner.
           UPDATE room SET keeper = 0, keeper_role = 0 WHERE keeper <> 0 AND EXISTS (

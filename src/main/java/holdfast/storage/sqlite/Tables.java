@@ -84,7 +84,7 @@ public final class Tables {
       invitation | MUTABLE | 1 | ChatLimits.invitationsMax per room
         room:of_room account:of_account
       invite_code | MUTABLE | 1 | InviteRules.CODES_MAX valid ones per room
-        high low room:of_room by:of_account uses until:expiry made
+        high low room:of_room by:of_account uses until:expiry made external_rooms
       ban | MUTABLE | 1 | ChatLimits.bansMax per room
         room:of_room account:of_account by:kept time:time
       block | MUTABLE | 1 | ChatLimits.blocksMax per account

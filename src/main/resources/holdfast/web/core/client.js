@@ -483,6 +483,7 @@ class Client {
     if (type === 'MESSAGE' && event.notifies?.includes(this.state.me)) this.#profiles.want(event.sender);
     if (event.cursor) this.#session.cursor = event.cursor;
     if (type === 'ROOM') this.#room.onEvent(event);
+    if (type === 'PROFILE') this.#room.recount();
     if (type === 'EXPIRED') {
       const { conversation: name } = event;
       this.#timers.once(`expired ${name}`, STAND_INS_DELAY_MS, () => this.#mainView.loadStandIns(name));

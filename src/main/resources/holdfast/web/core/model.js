@@ -71,7 +71,7 @@ export const INITIAL = {
   /** @type {Record<string, number>} */
   lastSeen: {},
   // By username. `avatar` is a data URL.
-  /** @type {Record<string, { name?: string, avatarId?: string, avatar?: string, isDeleted?: boolean }>} */
+  /** @type {Record<string, { name?: string, avatarId?: string, avatar?: string, kind?: string, isDeleted?: boolean }>} */
   profiles: {},
   /** @type {{ text: string, time: number }[]} */
   announcements: [],
@@ -111,7 +111,7 @@ export function opened(name, visit) {
     unreadSince: null,
     // True if the user chose "Mark as unread" since opening this conversation. Reading then does not clear the mark.
     keepsMark: false,
-    /** @type {{ topic: string, private: boolean, role: string | null, memberCount: number }} */
+    /** @type {{ topic: string, private: boolean, role: string | null, memberCount: number, external?: boolean }} */
     room: null,
     /** @type {Protocol.MemberInfo[]} All members, once something needs them. */
     members: null,

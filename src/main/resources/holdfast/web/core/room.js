@@ -38,12 +38,18 @@ export class Room {
     if (event.username === me) this.#timers.once('room', REFRESH_DELAY_MS, () => this.refresh());
     this.#journals.forEach(journal => journal.push(event));
     const step = COUNT_STEPS[event.change];
+    if (event.external) this.#timers.once('room', REFRESH_DELAY_MS, () => this.refresh());
+    if (step < 0 && open.room?.external) this.recount();
     if (open.members) this.#showMembers(open.name, withMemberChange(open, event));
     // A response may have counted this change already.
-    else if (step && (isReplaying || this.#detailLoads > 0))
-      this.#timers.once('member count', RECOUNT_DELAY_MS, () => this.#loadDetails());
+    else if (step && (isReplaying || this.#detailLoads > 0)) this.recount();
     else if (step && open.room)
       this.#show(open.name, { room: { ...open.room, memberCount: open.room.memberCount + step } });
+  }
+
+  // Reads again how many members the open room has, and whether any is external.
+  recount() {
+    this.#timers.once('member count', RECOUNT_DELAY_MS, () => this.#loadDetails());
   }
 
   async load() {
@@ -68,7 +74,9 @@ export class Room {
     if (!room) return;
     const { topic, private: isPrivate, members: memberCount } = room;
     const role = first?.username === me ? first.role : null;
-    this.#show(open.name, { room: { topic: topic ?? '', private: isPrivate, role, memberCount } });
+    this.#show(open.name, {
+      room: { topic: topic ?? '', private: isPrivate, role, memberCount, ...(room.external && { external: true }) },
+    });
     // A group's header names its readers.
     if (room.group && !this.#store.state.open?.members) await this.loadMembers();
   }

@@ -75,6 +75,9 @@ export function useProfile(username) {
   return useChat(state => own(state.profiles, username)) ?? {};
 }
 
+/** Returns whether the user is limited to their rooms, and so can create none. */
+export const useIsExternal = () => useProfile(client.state.me).kind === 'external';
+
 /** Returns an account's real name, or '' if it has none or is not loaded. */
 export const realName = username => own(client.state.profiles, username)?.name ?? '';
 

@@ -18,13 +18,14 @@ const SMILEY = /^(-(?!1).*|(.)\2*)?$/iu; // What follows the colon in :-P, :D or
 
 /** Returns the candidates for a mention: recent senders, loaded room members, and direct message partners. */
 function people() {
-  const { open, conversations, me } = client.state;
+  const { open, conversations, me, profiles } = client.state;
+  const mayNotifyAll = open && isRoom(open.name) && profiles[me]?.kind !== 'external';
   const known = [
     ...(open?.messages ?? []).map(one => one.sender).reverse(),
     ...(open?.members ?? []).map(one => one.username),
     ...conversations.filter(one => !isRoom(one.name)).map(one => one.name.slice(1)),
   ];
-  return [...new Set(known), ...(open && isRoom(open.name) ? ['all', 'channel'] : [])].filter(
+  return [...new Set(known), ...(mayNotifyAll ? ['all', 'channel'] : [])].filter(
     name => name !== me && !name.endsWith('[bot]'),
   );
 }

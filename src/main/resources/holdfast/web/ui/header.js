@@ -58,7 +58,13 @@ export function Head({ name, open, panel }) {
   // long title cannot push it out of view.
   const below = person
     ? presence
-    : [isGroup && open?.members ? readers(open) : heading !== name && name, room?.topic].filter(Boolean).join(' · ');
+    : [
+        room?.external && 'External people can read this room',
+        isGroup && open?.members ? readers(open) : heading !== name && name,
+        room?.topic,
+      ]
+        .filter(Boolean)
+        .join(' · ');
   return html`
     <header class="head">
       <${Back} name=${name} />

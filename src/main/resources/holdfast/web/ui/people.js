@@ -1,7 +1,7 @@
 // Finding users by username or real name, and starting a conversation with them.
 
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { client, realName, errorMessage, useChat } from './client.js';
+import { client, realName, errorMessage, useChat, useIsExternal } from './client.js';
 import { beginNavigation, conversationAddress, go } from './address.js';
 import { ignoreRepeatedClicks } from './confirm.js';
 import { closeDialog, toast } from './layers.js';
@@ -141,6 +141,7 @@ function open(conversation) {
 export function People() {
   const me = useChat(state => state.me);
   const isGuest = useChat(state => state.isGuest);
+  const isExternal = useIsExternal();
   const [text, setText] = useState('');
   const [group, setGroup] = useState(null); // The selected usernames, or null when choosing a single user.
   const [busy, setBusy] = useState(false);
@@ -198,7 +199,7 @@ export function People() {
       <input ref=${field} class="input" aria-label="Person" placeholder="Name" maxlength="33" autocapitalize="none" autocomplete="off"
         spellcheck=${false} autofocus value=${text} onInput=${event => setText(event.target.value)} />
       ${group ? html`<button key="write" type="button" class="button primary" disabled=${busy || group.length === 0} onClick=${write}>Write</button>`
-        : !isGuest && html`<button key="several" type="button" class="button" onClick=${beginGroup}>Several people</button>`}
+        : !isGuest && !isExternal && html`<button key="several" type="button" class="button" onClick=${beginGroup}>Several people</button>`}
     </form>
     ${group && html`<p class="hint" role="status" data-unsaved=${group.length > 0}>${group.length > 0 ? `To ${group.join(', ')}` : 'Choose the people. You get a private room with them.'}</p>`}
     ${error && html`<p class="notice bad" role="alert">${errorMessage(error)}</p>`}

@@ -2,7 +2,7 @@
 
 import { own } from '../core/messages.js';
 import { html } from '/lib/preact.js';
-import { client, senderName, useChat, useProfile } from './client.js';
+import { client, senderName, useChat, useIsExternal, useProfile } from './client.js';
 import { adminAddress, conversationAddress } from './address.js';
 import { closeDialog, openDialog } from './layers.js';
 import { useRequest } from './panel.js';
@@ -35,13 +35,14 @@ function Account({ username }) {
   const { name } = useProfile(username);
   const [found] = useUser(username);
   const user = found?.users[0];
+  const missing = useIsExternal() ? 'No longer in any of your rooms.' : 'This account was deleted.';
   return html`
     <div class="profile-card">
       <${Avatar} name=${username} />
       <div>
         ${name && html`<p><b dir="auto">${name}</b></p>`}
-        <p>@${username}${user?.guest && ', a guest'}${user?.kind === 'bot' && ', a bot'}</p>
-        <p class="hint">${user ? (user.online ? 'Online now' : `Last seen ${relativeTime(user.last_seen)}`) : found && 'This account was deleted.'}</p>
+        <p>@${username}${user?.guest && ', a guest'}${user?.kind === 'bot' && ', a bot'}${user?.kind === 'external' && ', external'}</p>
+        <p class="hint">${user ? (user.online ? 'Online now' : `Last seen ${relativeTime(user.last_seen)}`) : found && missing}</p>
       </div>
     </div>
     ${user && html`

@@ -1,7 +1,7 @@
 // Finding, joining and creating rooms.
 
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { client, errorMessage } from './client.js';
+import { client, errorMessage, useIsExternal } from './client.js';
 import { beginNavigation, conversationAddress, go } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 import { count, Icon } from './parts.js';
@@ -57,6 +57,7 @@ async function create(text, options) {
   }
 }
 
+const ONLY_INVITED = 'Your account is external: you can join only the rooms to which you are invited.';
 const POSTING = { moderators: 'read-only', nobody: 'archived' };
 
 /** A room's icon, title, name and topic, for a list row. */
@@ -80,6 +81,7 @@ function enter(action) {
 }
 
 export function Rooms() {
+  const isExternal = useIsExternal();
   const [text, setText] = useState('');
   const [rooms, setRooms] = useState(null);
   const [error, setError] = useState(null);
@@ -115,6 +117,7 @@ export function Rooms() {
       return setError(`Several rooms are called “${text.trim()}”. Choose one from the list.`);
     const best = bestRoom(text, all);
     if (best) return join(best);
+    if (isExternal) return setError(ONLY_INVITED);
     try {
       return await create(text, {});
     } catch (failure) {
@@ -155,12 +158,13 @@ export function Rooms() {
     </ul>
     ${matches.length > shown.length && html`<button type="button" class="button" onClick=${() => setShownMax(shownMax + SHOWN_STEP)}>Show more</button>`}
     ${rooms?.length >= ROOMS_MAX && html`<p class="hint">Only the first ${rooms.length} rooms are searched. Enter another room's #name to join it.</p>`}
-    ${rooms && (typed ? exact : shown).length === 0 && html`<p class="hint">
+    ${isExternal && !error && html`<p class="hint">${ONLY_INVITED}</p>`}
+    ${!isExternal && rooms && (typed ? exact : shown).length === 0 && html`<p class="hint">
       ${typed ? `There is no room ${literalName(text) ?? `“${text.trim()}”`} yet. “Join” ${outcome}.` :
         'There are no rooms yet. Enter a name to create the first one.'}</p>`}
-    <footer class="dialog-foot">
+    ${!isExternal && html`<footer class="dialog-foot">
       <button type="button" class="button" onClick=${openForm}><${Icon} name="plus" size=${16} />Create a room</button>
-    </footer>`;
+    </footer>`}`;
 }
 
 function NewRoom({ name }) {

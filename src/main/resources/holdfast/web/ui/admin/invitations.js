@@ -10,6 +10,7 @@ import { usePages, useRequest, useSubmit } from '../panel.js';
 import { count } from '../parts.js';
 import { shortTime } from '../time.js';
 import { change } from './change.js';
+import { ExternalRooms, externalRoomsOf } from './external.js';
 import { Secret } from './parts.js';
 
 const LINK_DAYS = 7;
@@ -80,6 +81,7 @@ function Registration({ hello, setHello }) {
 function Links({ hello, setHello }) {
   const useless = whyUseless(hello);
   const [link, setLink] = useState(null);
+  const [externalRooms, setExternalRooms] = useState(null); // Null for ordinary accounts.
   const { items, end, reload } = usePages(
     'ALL_INVITE_CODES',
     {},
@@ -93,7 +95,8 @@ function Links({ hello, setHello }) {
     // Read the setting again, because another administrator may have changed it since this view was loaded.
     await attempt(client.request('HELLO').then(found => setHello((now = found))));
     if (!now || whyUseless(now)) return;
-    if (!(await change('ISSUE_INVITE_CODE', { invite_code: code, uses, days: LINK_DAYS }))) return;
+    const request = { invite_code: code, uses, days: LINK_DAYS, rooms: externalRooms ?? undefined };
+    if (!(await change(externalRooms ? 'ISSUE_EXTERNAL_LINK' : 'ISSUE_INVITE_CODE', request))) return;
     setLink(joinLink(code));
     reload();
   });
@@ -104,18 +107,24 @@ function Links({ hello, setHello }) {
   return html`
     <section>
       <h3>Invitation links</h3>
+      <label class="switch"><input type="checkbox" checked=${externalRooms !== null} onChange=${event => {
+        setExternalRooms(event.target.checked ? [] : null);
+        setLink(null);
+      }} /><span>For external people<small>They see only the rooms that you choose, and the people in them.</small></span></label>
+      ${externalRooms && html`<${ExternalRooms} hello=${hello} chosen=${externalRooms} setChosen=${setExternalRooms} />`}
       <form class="with-button" onSubmit=${create}>
         <select class="input" name="uses" aria-label="Number of people">
           ${[1, 10, 100, 1000].map(uses => html`<option key=${uses} value=${uses}>For ${count(uses, 'person', 'people')}</option>`)}
         </select>
-        <button class="button" disabled=${useless !== null} onClick=${ignoreRepeatedClicks}>Create a link</button>
+        <button class="button" disabled=${useless !== null || externalRooms?.length === 0} onClick=${ignoreRepeatedClicks}>Create a link</button>
       </form>
       ${useless && html`<p class="notice warn" role="status">${useless}</p>`}
       ${link && !useless && html`<${Secret} label="Invitation link" value=${link}>It is valid for ${LINK_DAYS} days, and shown only once.
         ${isLocalOnly() && ' It works on this computer only, until an operator runs “holdfast open”.'}<//>`}
       <ul class="people">
-        ${items?.map(({ id, uses, until, by }) => html`
-          <li key=${id}><span class="person">${count(uses, 'use')} left, until ${shortTime(until)}${by && `, by ${by}`}</span><button type="button"
+        ${items?.map(({ id, uses, until, by, ...code }) => html`
+          <li key=${id}><span class="person">${count(uses, 'use')} left, until ${shortTime(until)}${by && `, by ${by}`}${code.external_rooms &&
+            html`<small>${externalRoomsOf(code)}</small>`}</span><button type="button"
             class="button" onClick=${() => withdraw(id)}>Withdraw</button></li>`)}
       </ul>
       ${end}

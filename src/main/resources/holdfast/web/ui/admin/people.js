@@ -9,6 +9,7 @@ import { Avatar, Names } from '../parts.js';
 import { PersonForm } from '../people.js';
 import { relativeTime } from '../time.js';
 import { change } from './change.js';
+import { ExternalAccess } from './external.js';
 import { Access } from './hand-over.js';
 import { Secret } from './parts.js';
 
@@ -118,6 +119,7 @@ function Person({ username }) {
       ${!account.guest && !account.sso && !account.exempt && !account.unclaimed && html`<${Password} username=${account.username} bot=${account.kind === 'bot' || undefined} onChanged=${reload} />`}
       ${account.kind === 'bot' && html`<${Responsible} account=${account} onChanged=${reload} />`}
       <${Devices} account=${account} />
+      <${ExternalAccess} account=${account} onChanged=${reload} />
       <${Access} key=${`${username} ${account.disabled}`} account=${account} onChanged=${reload} />`}`;
 }
 
