@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.model.AccountKind;
+import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
@@ -113,6 +114,29 @@ final class RoomOwnershipTest {
     chat.apply(new Command.RemoveAccount(chat.now(), chat.own(0), ann, List.of(room), false));
     assertEquals(List.of(old), chat.state.accountsIn(room));
     assertEquals(List.of(), chat.state.owners(room));
+  }
+
+  @Test
+  void aHandOverThatExceedsALimitChangesNothing() {
+    upgrade(Command.VERSION_1_6);
+    long room = room(old);
+    for (int i = chat.state.roomCount(bob); i < ChatLimits.defaults().roomsPerAccountMax(); i++) {
+      chat.create(bob, "#of-bob-" + i);
+    }
+    assertEquals(
+        RejectionCode.LIMIT,
+        rejection(chat.apply(new Command.DisableAccount(chat.now(), chat.own(0), ann, true, bob))));
+    assertEquals(List.of(ann), chat.state.owners(room));
+    assertEquals(0, chat.state.account(ann).orElseThrow().disabled());
+  }
+
+  @Test
+  void aBannedSuccessorLeavesTheRoomToItsHeir() {
+    upgrade(Command.VERSION_1_6);
+    long room = room(old);
+    chat.ban(ann, room, bob);
+    chat.apply(new Command.DisableAccount(chat.now(), chat.own(0), ann, true, bob));
+    assertEquals(List.of(ann, old), chat.state.owners(room));
   }
 
   @Test

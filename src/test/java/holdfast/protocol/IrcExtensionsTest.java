@@ -112,6 +112,19 @@ class IrcExtensionsTest {
   }
 
   @Test
+  void whoAndWhoisMarkABot() throws Exception {
+    String bot = servers.newUser("robot").name();
+    try (RawClient operator = servers.operator(1)) {
+      operator.ok("SET_BOT", "{'username':'%s'}".formatted(bot), "'ack':'all'");
+    }
+    try (IrcSocket client = IrcSocket.signIn(irc, servers.newUser("alice").name(), "setname")) {
+      client.send("WHO " + bot, "WHOIS " + bot);
+      client.until(" " + bot + " GB ");
+      client.until(" 335 ");
+    }
+  }
+
+  @Test
   void historyIsFoundByIdAndByTime() throws Exception {
     TestServers.TestUser alice = servers.newUser("alice");
     TestServers.TestUser bob = servers.newUser("bob");
