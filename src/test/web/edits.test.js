@@ -40,15 +40,12 @@ test('a later edit replaces one that has failed or is about to fail', async () =
   assert.deepEqual(textsInChat(cluster), ['good']);
 });
 
-for (const isUpgrading of [false, true]) {
-  test(`queued edits build on each other${isUpgrading ? ' during an upgrade' : ''}`, async () => {
-    const { cluster, alice, within } = await withMessage();
-    cluster.chat.isUpgrading = isUpgrading;
-    alice.edit(ROOM, 1, 'second', 'first');
-    await within(alice.edit(ROOM, 1, 'third', 'second'));
-    assert.deepEqual([alice.state.unsent, textsInChat(cluster)], [{}, ['third']]);
-  });
-}
+test('queued edits build on each other', async () => {
+  const { cluster, alice, within } = await withMessage();
+  alice.edit(ROOM, 1, 'second', 'first');
+  await within(alice.edit(ROOM, 1, 'third', 'second'));
+  assert.deepEqual([alice.state.unsent, textsInChat(cluster)], [{}, ['third']]);
+});
 
 test('an edit that has waited does not replace a newer one, and keeps its text', async () => {
   const { clock, cluster, browsers, alice } = await withMessage();

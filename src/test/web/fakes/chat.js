@@ -26,9 +26,6 @@ export class Chat {
   // Requests before this log index are forgotten.
   forgottenBefore = 0;
 
-  // Whether the log is still at the command version of release 1.4.
-  isUpgrading = false;
-
   get index() {
     return this.events.length;
   }
@@ -37,13 +34,12 @@ export class Chat {
   write(account, type, payload, requestId, since) {
     const key = requestId && `${account ?? payload.username} ${type === 'WITHDRAW' ? 'withdraw ' : ''}${requestId}`;
     const plain = Object.fromEntries(Object.entries(payload).filter(([name]) => !ASSUMPTIONS[type]?.includes(name)));
-    if (this.isUpgrading && type === 'WITHDRAW') return rejection('UNKNOWN_TYPE');
     const known = this.outcomes.get(key);
     if (known && known.at >= this.forgottenBefore) {
       return known.content === JSON.stringify(plain) ? known.outcome : rejection('BAD_REQUEST', 'another request had this id');
     }
     if (type !== 'WITHDRAW' && since != null && Number(since) < this.forgottenBefore) return rejection('FORGOTTEN');
-    const result = this[type](account, this.isUpgrading ? plain : payload, requestId);
+    const result = this[type](account, payload, requestId);
     const outcome = result.error ? result : { payload: { ...result, index: String(this.index) } };
     if (key) this.outcomes.set(key, { outcome, content: JSON.stringify(plain), at: this.index });
     return outcome;
