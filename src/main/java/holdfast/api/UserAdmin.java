@@ -35,6 +35,8 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
+  /// Disables an account.
+  ///
   /// @param successor who takes over the account's rooms, webhooks and bots
   record DisableAccount(
       RequestHeader header, String username, @Since(Command.VERSION_1_6) Optional<String> successor)

@@ -47,6 +47,8 @@ public record IrcSettings(ServerConfig config, String user, Path certificate, Pr
     return addresses;
   }
 
+  /// Prints the settings for the servers in `status`.
+  ///
   /// @throws IOException if no server listens for IRC clients, or none answers
   public void print(ClusterStatus status) throws ConfigException, IOException {
     List<Address> addresses = addresses(status);

@@ -91,7 +91,7 @@ final class RequestDispatcher implements ChatService {
     this.files = files;
     this.names = new NameResolver(clients.names(), node.reads());
     Audiences audiences = new Audiences(clients.names(), node.reads());
-    this.commands = new WriteCommands(names, node.reads(), files, audiences, views);
+    this.commands = new WriteCommands(names, node.reads(), files, audiences);
     this.readHandler = new ReadHandler(node, clients, loginHandler, names, webPush);
     this.writeHandler = writeHandler;
     this.loginWrites = new LoginWrites(node, clients, loginHandler, writeHandler);

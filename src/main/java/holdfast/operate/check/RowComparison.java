@@ -147,7 +147,7 @@ public final class RowComparison {
       return digests.stream().distinct().count() > 1;
     }
 
-    public List<Difference> differences() {
+    List<Difference> differences() {
       Map<List<String>, Map<ServerId, Map<String, String>>> first = rows(0);
       Map<List<String>, Map<ServerId, Map<String, String>>> second = rows(latestIndex);
       Map<List<String>, Map<ServerId, Map<String, String>>> third = rows(latestIndex);

@@ -18,7 +18,6 @@ import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
-import holdfast.node.status.ClusterViews;
 import holdfast.service.files.FileService;
 import holdfast.service.request.Audiences;
 import holdfast.service.request.NameResolver;
@@ -57,11 +56,8 @@ public final class WriteCommands {
   private final Reads reads;
   private final FileService files;
   private final Audiences audiences;
-  private final ClusterViews views;
 
-  public WriteCommands(
-      NameResolver names, Reads reads, FileService files, Audiences audiences, ClusterViews views) {
-    this.views = views;
+  public WriteCommands(NameResolver names, Reads reads, FileService files, Audiences audiences) {
     this.names = names;
     this.reads = reads;
     this.files = files;
