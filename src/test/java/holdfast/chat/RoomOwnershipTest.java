@@ -226,7 +226,8 @@ final class RoomOwnershipTest {
       case 1 -> new Command.JoinRoom(time, user, room);
       case 2 -> new Command.Invite(time, user, room, other);
       case 3, 4 ->
-          new Command.SetRole(time, user, room, other, RoomRole.values()[random.nextInt(3)]);
+          new Command.SetRole(
+              time, user, room, other, List.of(RoomRole.values()).get(random.nextInt(3)));
       case 5 -> new Command.DisableAccount(time, chat.own(0), other, random.nextBoolean());
       case 6 ->
           random.nextBoolean()

@@ -24,7 +24,7 @@ final class ConfigSpellingTest {
   private static final String OIDC =
       "oidc.issuer=https://login.example.org\noidc.client=chat\noidc.allow=any\n";
 
-  private enum Source {
+  enum Source {
     FILE,
     ENVIRONMENT,
     SET,

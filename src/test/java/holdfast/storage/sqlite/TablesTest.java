@@ -88,9 +88,9 @@ class TablesTest {
   void everyTableHasItsKeyFirstAndStatesItsBound() throws Exception {
     try (Sqlite sqlite = create(Schema.MAIN.version())) {
       for (Table table : Tables.ALL) {
-        String key = "SELECT name FROM pragma_table_info('%s') WHERE pk = 1";
-        assertEquals(
-            strings(sqlite, key.formatted(table.name())), List.of(Tables.keyOf(table.name())));
+        String key =
+            "SELECT name FROM pragma_table_info('%s') WHERE pk = 1".formatted(table.name());
+        assertEquals(strings(sqlite, key), List.of(Tables.keyOf(table.name())));
         assertTrue(table.kind() != Kind.APPEND_ONLY || Tables.keyOf(table.name()).equals("id"));
         assertFalse(table.bound().isBlank(), table::name);
       }
