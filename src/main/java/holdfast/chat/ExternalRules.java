@@ -104,15 +104,13 @@ final class ExternalRules {
     state
         .roomNamed(Room.GENERAL)
         .filter(general -> !general.isPrivate())
-        .ifPresent(general -> leaveForGood(change, account, general.id()));
-  }
-
-  private void leaveForGood(ChatChange change, long account, long room) {
-    state
-        .member(room, account)
+        .flatMap(general -> state.member(general.id(), account))
         .ifPresent(member -> members.removeLeaver(change, member, new RoomChangeDetail.None()));
-    if (state.keeper(room).filter(keeper -> keeper.account() == account).isPresent()) {
-      state.setKeeper(room, Optional.empty());
+    // Any visitor can become the keeper of a public room, in which others go on writing.
+    for (long room : state.roomsKeptBy(account)) {
+      if (!state.room(room).orElseThrow().isPrivate()) {
+        state.setKeeper(room, Optional.empty());
+      }
     }
   }
 }

@@ -61,6 +61,10 @@ final class InviteRules {
     if (!set.externalRooms().stream().allMatch(room -> mayAdmit(actor, room))) {
       return change.reject(RejectionCode.NO_SUCH_ROOM, "one of these rooms is private or closed");
     }
+    if (set.externalRooms().stream().anyMatch(members::awaitsMembers)) {
+      return change.reject(
+          RejectionCode.FORBIDDEN, "one of these rooms is being imported; try again later");
+    }
     // Release 1.1 deletes all expired codes at once, and all servers must keep the same rows.
     state.removeInviteCodesUntil(
         change.time(),

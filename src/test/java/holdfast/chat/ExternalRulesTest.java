@@ -15,6 +15,7 @@ import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RejectionCode;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,6 +127,30 @@ final class ExternalRulesTest {
     setExternal(admin, ann, false);
     assertFalse(isExternal(ann));
     assertEquals(List.of(general, project), chat.state.roomsOf(ann));
+  }
+
+  @Test
+  void changedAccountDoesNotReturnToAPublicRoomThatItWasTheLastToLeave() {
+    long notes = chat.createPrivate(ann, "#notes").outcome().id();
+    for (long room : List.of(project, notes)) {
+      chat.send(ann, ConversationId.room(room), "hello");
+      chat.leave(ann, room);
+    }
+    chat.join(admin, project);
+    setExternal(admin, ann, true);
+    assertInstanceOf(Outcome.Rejected.class, chat.join(ann, project).outcome());
+    assertInstanceOf(Outcome.Done.class, chat.join(ann, notes).outcome());
+  }
+
+  @Test
+  void linkCannotNameARoomThatIsBeingImported() {
+    long imported =
+        chat.apply(
+                new Command.ImportRoom(
+                    chat.now(), chat.own(0), 1, 1, "#old", "", false, RoomOptions.DEFAULT))
+            .outcome()
+            .id();
+    assertInstanceOf(Outcome.Rejected.class, link(admin, project, imported).outcome());
   }
 
   @Test
