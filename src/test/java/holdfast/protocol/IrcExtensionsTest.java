@@ -125,6 +125,18 @@ class IrcExtensionsTest {
   }
 
   @Test
+  void whoisMarksAnExternalAccount() throws Exception {
+    String external = servers.newUser("eve").name();
+    try (RawClient operator = servers.operator(1)) {
+      operator.ok("SET_EXTERNAL", "{'username':'%s'}".formatted(external), "'ack':'all'");
+    }
+    try (IrcSocket client = IrcSocket.signIn(irc, servers.newUser("alice").name(), "setname")) {
+      client.send("WHOIS " + external);
+      client.until(" " + external + " :is external");
+    }
+  }
+
+  @Test
   void historyIsFoundByIdAndByTime() throws Exception {
     TestServers.TestUser alice = servers.newUser("alice");
     TestServers.TestUser bob = servers.newUser("bob");

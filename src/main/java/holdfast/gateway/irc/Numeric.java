@@ -23,6 +23,7 @@ enum Numeric {
   WHOIS_SERVER(312, ""),
   END_OF_WHO(315, "End of /WHO list"),
   END_OF_WHOIS(318, "End of /WHOIS list"),
+  WHOIS_EXTERNAL(320, "is external"),
   LIST_START(321, "Users  Name"),
   LIST(322, ""),
   END_OF_LIST(323, "End of /LIST"),

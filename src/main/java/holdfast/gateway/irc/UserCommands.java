@@ -166,6 +166,8 @@ final class UserCommands {
       reportIfAway(user);
       if (isBot(user.kind())) {
         reply.numeric(Numeric.WHOIS_BOT, name);
+      } else if (user.kind().equals(AccountKind.EXTERNAL.mark())) {
+        reply.numeric(Numeric.WHOIS_EXTERNAL, name);
       }
       if (!user.guest()) {
         reply.numeric(Numeric.WHOIS_ACCOUNT, name, name);
