@@ -46,6 +46,11 @@ record HandOverList(String username, List<HandOverItem> items) {
         .anyMatch(item -> item.to().isPresent() || item.type() == HandOverItem.Type.WEBHOOK);
   }
 
+  /// Returns a line for each item, without advice about a successor.
+  List<String> outcomes() {
+    return items.stream().map(item -> subject(item) + " " + outcome(item)).toList();
+  }
+
   /// @param deletesRooms whether the [#solitaryRooms] are to be deleted
   List<String> lines(boolean deletesRooms) {
     if (items.isEmpty()) {

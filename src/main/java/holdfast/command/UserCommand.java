@@ -359,14 +359,31 @@ final class UserCommand extends ConfiguredCommand {
       description = {
         "Limit an account to its rooms, such as a contractor's.",
         "For an external account every room is private, and only those who share a room or a conversation with it exist. "
-            + "It leaves #general and hands over the rooms that it owns, but stays in its other rooms. For a new one, see invite --external."
+            + "It leaves #general, hands over the rooms that it owns, and stays in its other rooms. Its webhooks are revoked for good. "
+            + "These changes are listed first, and at a terminal you are asked. For a new account, see invite --external."
       })
   int external(
       @Parameters(paramLabel = "NAME") String name,
       @Option(names = "--remove", description = "Make it an ordinary account again.")
-          boolean remove)
+          boolean remove,
+      @Option(names = "--yes", description = "Do not ask for confirmation.") boolean yes)
       throws Exception {
     UserAdmin.SetExternal request = new UserAdmin.SetExternal(header(), account(name), remove);
+    if (!remove) {
+      HandOverList handOver;
+      try (OperatorClient client = client()) {
+        handOver =
+            HandOverList.load(
+                client, request.username(), Optional.empty(), /* isDeletion= */ false);
+      }
+      handOver.outcomes().forEach(this::printLine);
+      if (handOver.hasLastingEffect()
+          && !yes
+          && StandardOutput.isTerminal()
+          && !isConfirmed("make %s external".formatted(request.username()))) {
+        return ExitStatus.FAILED;
+      }
+    }
     change(
         request,
         request.username()

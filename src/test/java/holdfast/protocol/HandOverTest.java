@@ -1,6 +1,7 @@
 package holdfast.protocol;
 
 import static holdfast.util.Facts.assertMentions;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -139,6 +140,27 @@ final class HandOverTest {
 
       run(0, "user disable leaver --successor boss");
       boss.ok("WEBHOOKS", "{'room':'#board'}");
+    }
+  }
+
+  @Test
+  void makingAnAccountExternalListsAndAuditsWhatItHandsOver() throws Exception {
+    try (RawClient contractor = user("contractor");
+        RawClient heir = user("heir");
+        RawClient operator = servers.operator(1)) {
+      String post = roomWithWebhook(contractor, "#builds", false);
+      heir.ok("JOIN_ROOM", "{'room':'#builds'}");
+
+      String listed = run(0, "user external contractor");
+      heir.error("BAD_CREDENTIALS", "POST_WEBHOOK", post);
+      JsonNode actions = operator.ok("ADMIN_ACTIONS", "{}");
+      assertAll(
+          () -> assertMentions(listed, "monitor[bot]", "#builds", "heir"),
+          () ->
+              assertEquals(
+                  List.of("promote_owner", "make_external"),
+                  actions.findValuesAsString("action").subList(0, 2)),
+          () -> assertEquals("heir", actions.at("/actions/0/username").asString()));
     }
   }
 

@@ -62,7 +62,8 @@ public record AdminAction(
     DELETE_ROOM,
     /// An account was deleted. `detail` is `with messages` if its messages were to go, too.
     DELETE_ACCOUNT,
-    /// `account` became an owner of `room`, because an owner was disabled or deleted. Never stored.
+    /// `account` became an owner of `room`, because an owner was disabled, deleted or made
+    /// external. Never stored.
     PROMOTE_OWNER
   }
 }

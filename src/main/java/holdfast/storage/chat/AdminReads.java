@@ -97,7 +97,8 @@ public final class AdminReads {
   /// entries come from its room events. They stay on the action's page, even beyond the limit.
   private List<AdminAction> consequences(AdminAction action) {
     return switch (action.kind()) {
-      case DISABLE_ACCOUNT -> fromRoomEvents(action, "ROLE", AdminAction.Kind.PROMOTE_OWNER);
+      case DISABLE_ACCOUNT, MAKE_EXTERNAL ->
+          fromRoomEvents(action, "ROLE", AdminAction.Kind.PROMOTE_OWNER);
       case DELETE_ACCOUNT ->
           Stream.concat(
                   fromRoomEvents(action, "ROLE", AdminAction.Kind.PROMOTE_OWNER).stream(),
@@ -110,7 +111,8 @@ public final class AdminReads {
   private List<AdminAction> fromRoomEvents(
       AdminAction cause, String change, AdminAction.Kind kind) {
     return main.query(
-            "SELECT account, room FROM room_event WHERE id = ? AND change = ? ORDER BY part DESC")
+            "SELECT account, room FROM room_event WHERE id = ? AND change = ?"
+                + " AND (change <> 'ROLE' OR detail = 'OWNER') ORDER BY part DESC")
         .set(1, cause.id())
         .set(2, change)
         .list(row ->

@@ -3,6 +3,7 @@
 import { html } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
 import { usePages, useRequest } from '../panel.js';
+import { count } from '../parts.js';
 import { change } from './change.js';
 
 const ROOMS_MAX = 20; // PROTOCOL.md, ISSUE_EXTERNAL_LINK.
@@ -48,14 +49,15 @@ export function externalRoomsOf({ external_rooms: rooms, other_rooms: others }) 
  *
  * @param {{ account: Protocol.AccountState, onChanged: () => void }} props
  */
-export function ExternalAccess({ account: { username, kind, guest }, onChanged }) {
+export function ExternalAccess({ account: { username, kind, guest, webhooks = [] }, onChanged }) {
   const [hello] = useRequest('HELLO', {});
   if (guest || kind === 'bot') return null;
   const isExternal = kind === 'external';
   const run = () => change('SET_EXTERNAL', { username, remove: isExternal }).then(onChanged);
   const question = isExternal
     ? `${username} can then find everybody, and read every public room.`
-    : `${username} leaves #general, stops owning rooms, and then sees only their other rooms and the people in them.`;
+    : `${username} leaves #general, stops owning rooms, and then sees only their other rooms and the people in them.` +
+      (webhooks.length > 0 ? ` This stops ${count(webhooks.length, 'webhook')} for good.` : '');
   return html`
     <section>
       <h3>Rooms</h3>
