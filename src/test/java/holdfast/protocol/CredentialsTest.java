@@ -144,7 +144,13 @@ final class CredentialsTest {
     String code =
         provider.authorize(
             url,
-            Map.of("sub", ircUser, "preferred_username", ircUser),
+            Map.of(
+                "sub",
+                ircUser,
+                "preferred_username",
+                ircUser,
+                "auth_time",
+                clock.instant().getEpochSecond()),
             Map.of(),
             FakeProvider.Signature.VALID);
     JsonNode signedIn = browser.ok("SSO_TOKEN", "{'code':'%s',%s}".formatted(code, flow));
