@@ -145,6 +145,17 @@ final class SetupScriptTest {
         arguments(run("status", "--json", "--set", "a=b")));
   }
 
+  @Test
+  void optionsOfTheLauncherStayBeforeTheEndOfOptions() throws Exception {
+    isBuilt();
+    assertEquals(
+        "user --config ~/project/servers.properties announce -- -5 --config",
+        arguments(run("user", "announce", "--", "-5", "--config")));
+    assertEquals(
+        "user --config my.properties announce -- -5",
+        arguments(run("--config", "my.properties", "user", "announce", "--", "-5")));
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {"kill-two-of-five", "kill-two-of-three", "split-brain", "replace-all-machines"})
