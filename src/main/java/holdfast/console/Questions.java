@@ -5,9 +5,11 @@ import java.util.regex.Pattern;
 
 /// Asks the user to confirm a command with `/yes` as the next line.
 final class Questions {
+  private static final String TAIL = "(,? +(please|thanks|thank you))?[.!]*";
   private static final Pattern YES =
-      Pattern.compile("(?i)\\\\?(y|yes|yeah|yep|ok|okay|sure|confirm)( +#\\S+)?[.!]*");
-  private static final Pattern NO = Pattern.compile("(?i)/?(n|no|nope|cancel|abort)[.!]*");
+      Pattern.compile(
+          "(?i)(?!/yes\\b)[\\\\/]?(y|ye|yes|yeah|yep|ok|okay|sure|confirm)( +#\\S+)?" + TAIL);
+  private static final Pattern NO = Pattern.compile("(?i)/?(n|no|nope|cancel|abort)" + TAIL);
 
   private final UserInterface ui;
   private final LastSent lastSent;
@@ -50,7 +52,7 @@ final class Questions {
     });
   }
 
-  /// Returns true if `text` is a plain yes, which must not be posted after a question.
+  /// Returns true if `text` is a yes other than `/yes`, which must not be posted after a question.
   static boolean isYes(String text) {
     return YES.matcher(text.strip()).matches();
   }

@@ -97,13 +97,13 @@ final class ConfirmationTest {
   @EnumSource(names = {"TERMINAL", "PLAIN"})
   void answerIsNotPostedAndOnlyTheCommandConfirms(Mode mode) throws Exception {
     start(mode);
-    for (String no : List.of("no", "N", "/no")) {
+    for (String no : List.of("no", "N", "/no", "No, thanks")) {
       assertMentions(enter("/delete 2", QUESTION), "no to cancel");
       enter(no, "Not done");
     }
     enter("/yes", "no question");
     enter("/delete 2", QUESTION);
-    for (String yes : List.of("y", "yes", " Yes! ")) {
+    for (String yes : List.of("y", "/y", "yes", " Yes! ", "yes please")) {
       enter(yes, QUESTION);
     }
     assertEquals(List.of("rules", "morning"), texts(bob));
