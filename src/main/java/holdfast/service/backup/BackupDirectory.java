@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -38,6 +39,10 @@ final class BackupDirectory {
 
   private static final String SUFFIX = ".backup";
   private static final String INCOMPLETE_SUFFIX = ".incomplete" + SUFFIX;
+
+  /// Names an empty file, whose time is when the last skipped backup that displaced another was
+  /// due. Without it, each restart and each server that shares the directory would delete one more.
+  private static final String SKIPPED = "skipped";
 
   private final Path directory;
   private final String prefix;
@@ -167,9 +172,18 @@ final class BackupDirectory {
                 new BackupExpiry.Stored(
                     backup, canRead(backup.file()), BackupFiles.originOf(backup.file())))
             .toList();
-    for (Backup backup : expiry.expired(stored, elsewhere, clock.millis(), isSkipped)) {
+    long now = clock.millis();
+    FileTime due = FileTime.fromMillis(expiry.schedule().due(now));
+    Path marker = directory.resolve("." + prefix + SKIPPED);
+    boolean makesRoom =
+        isSkipped && !(Files.exists(marker) && Files.getLastModifiedTime(marker).equals(due));
+    List<Backup> expired = expiry.expired(stored, elsewhere, now, makesRoom);
+    for (Backup backup : expired) {
       Files.deleteIfExists(backup.file());
       Files.deleteIfExists(BackupChecksum.fileOf(backup.file()));
+    }
+    if (makesRoom && !expired.isEmpty()) {
+      Files.setLastModifiedTime(Files.write(marker, new byte[0]), due);
     }
     // List the files first: a server that shares the directory adds them after their backup.
     FileDirectory files = FileDirectory.in(directory);

@@ -11,6 +11,7 @@ import holdfast.storage.FileDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HexFormat;
@@ -90,6 +91,25 @@ final class BackupDirectoryTest {
     assertEquals(
         List.of(newest, complete),
         backups.newestFirst().stream().map(BackupDirectory.Backup::file).toList());
+  }
+
+  @Test
+  void aSkippedDayTakesOneBackupHoweverManyServersStartOnIt() throws IOException {
+    for (int day = 1; day <= 7; day++) {
+      Files.createFile(directory.resolve("chat-2026120%d-030000.backup".formatted(day)));
+    }
+    for (int day = 0; day < 2; day++) {
+      InstantSource clock = InstantSource.offset(CLOCK, Duration.ofDays(day));
+      for (int start = 0; start < 3; start++) {
+        BackupDirectory backups =
+            new BackupDirectory(new BackupConfig(directory, 3, 7), "chat", clock);
+        backups.prune(
+            new BackupExpiry("cluster", 7, new BackupSchedule(new ServerId(1), 3, 0)),
+            new BackupExpiry.Elsewhere(Set.of(), 0),
+            true);
+        assertEquals(6 - day, backups.newestFirst().size());
+      }
+    }
   }
 
   @Test
