@@ -149,9 +149,10 @@ public final class Server implements AutoCloseable {
     this.config = config;
     this.own = own;
     this.store = store;
+    // A database that is being rebuilt shows the past, such as a backup of an earlier release.
+    int commandVersion = store.replayTarget() > 0 ? 0 : store.chat().commandVersion();
     Exposure exposure =
-        ServerExposure.of(
-            config, self, store.chat().commandVersion(), store.storedLog(configured).memberships());
+        ServerExposure.of(config, self, commandVersion, store.storedLog(configured).memberships());
     inUse =
         new InUseMarker(
             config,

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class ServerExposure {
   private ServerExposure() {}
 
-  /// @param commandVersion that of the server's database
+  /// @param commandVersion that of the server's database, or 0 if it is unknown
   /// @param stored the memberships in its log, which still have the addresses of the last run
   static Exposure of(
       ServerConfig config, ServerId self, int commandVersion, List<Membership> stored) {
@@ -27,8 +27,9 @@ final class ServerExposure {
         hasProxy
             || config.web().isOpen()
             || !config.servers().stream().map(Member::host).allMatch(MemberReader::isLoopback);
-    // A new or restored cluster never has these versions. This release writes no marker before the
-    // version is raised, so a marker is from the earlier one.
+    // A new cluster never has these versions, and a restored one has stored whether it is public.
+    // This release writes no marker before the version is raised, so a marker is from the earlier
+    // one.
     boolean isUpgrade =
         commandVersion == Command.VERSION_1_3 || commandVersion == Command.VERSION_1_5;
     boolean wasOnNetwork =

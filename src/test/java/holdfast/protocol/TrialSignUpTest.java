@@ -7,8 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
+import holdfast.storage.restore.DirectorySeeder;
+import holdfast.storage.restore.StateFile;
+import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Processes;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -75,6 +81,58 @@ final class TrialSignUpTest {
       outsider.error("INVITE_CODE_NEEDED", "REGISTER", dave);
       local.ok("SET_REGISTRATION", "{'registration':'open'}");
       outsider.ok("REGISTER", dave);
+    }
+  }
+
+  /// Restores a backup of release 1.5.0 in which no mode was chosen. Returns the new database.
+  private Path restoreOldTrial() throws Exception {
+    Path backup = ReleaseData.unpack("1.5.0", directory.resolve("old")).backup();
+    deleteClusterPreferences(backup);
+    List<Integer> ports = FreePorts.take(2);
+    Files.writeString(
+        directory.resolve("servers.properties"),
+        "server.1=127.0.0.1:%d:%d\n".formatted(ports.getFirst(), ports.getLast()));
+    Path server = Files.createDirectory(directory.resolve("data")).resolve("server-1");
+    DirectorySeeder.seed(
+        StateFile.verified(backup), server, DirectorySeeder.NewCluster.random(Instant.now()));
+    return server.resolve(DataDirectory.MAIN);
+  }
+
+  private static void deleteClusterPreferences(Path database) {
+    try (Sqlite sqlite = Sqlite.open(database, 256, "journal_mode=DELETE")) {
+      sqlite.run("DELETE FROM preference WHERE account = 0");
+    }
+  }
+
+  private void assertOutsiderNeedsInvitation() throws Exception {
+    try (RawClient outsider = outsider()) {
+      outsider.error("INVITE_CODE_NEEDED", "REGISTER", TestServers.credentials("passerby"));
+    }
+  }
+
+  @Test
+  void restoredTrialOfAnEarlierReleaseIsNotTakenForAnUpgradeOnTheNetwork() throws Exception {
+    restoreOldTrial();
+    // Like members with addresses on the network, the marker says that outsiders can connect.
+    Files.createFile(directory.resolve("servers.properties.in-use"));
+    try (Server _ = restart(PUBLIC)) {
+      assertOutsiderNeedsInvitation();
+    }
+  }
+
+  @Test
+  void trialStaysPrivateWhenItIsRebuiltFromABackupOfAnEarlierRelease() throws Exception {
+    Path database = restoreOldTrial();
+    deleteClusterPreferences(database);
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    Files.copy(database, backups.resolve("holdfast-20240101-030000.backup"));
+    try (Server _ = restart(PUBLIC, "backup.dir=off")) {
+      await().until(() -> Files.exists(directory.resolve("servers.properties.in-use")));
+      assertOutsiderNeedsInvitation();
+    }
+    DataDirectory.delete(database);
+    try (Server _ = restart(PUBLIC, "backup.dir=backups")) {
+      assertOutsiderNeedsInvitation();
     }
   }
 

@@ -43,6 +43,6 @@ final class ServerExposureTest {
     Exposure exposure =
         ServerExposure.of(
             config, new ServerId(1), version, List.of(new Membership(1, List.of(last))));
-    assertEquals(expected, exposure.forOutsiders(Optional.empty(), false));
+    assertEquals(expected, exposure.forOutsiders(Optional.empty(), Optional.empty()));
   }
 }

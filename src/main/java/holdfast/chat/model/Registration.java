@@ -25,6 +25,11 @@ public enum Registration {
   /// the cluster.
   public static final String PREFERENCE = "registration";
 
+  /// The cluster's preference that says whether it is public (`true`) or a private trial. Its
+  /// absence is the safe state, so older data and backups are protected too. `false` also keeps a
+  /// server from taking a restored cluster for one that an earlier release ran on the network.
+  public static final String PUBLIC_PREFERENCE = "public";
+
   public static final String IS_CLOSED = "sign-up is closed; ask an administrator for an account";
 
   public static final String NO_GUESTS =

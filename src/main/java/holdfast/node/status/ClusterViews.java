@@ -352,7 +352,7 @@ public final class ClusterViews {
     Optional<String> chosen = chat.preference(0, Registration.PREFERENCE);
     registration =
         exposure().isOnNetwork() && chosen.isEmpty() && chat.hasAccounts()
-            ? exposure().forOutsiders(chosen, chat.preference(0, Exposure.PUBLIC).isPresent())
+            ? exposure().forOutsiders(chosen, chat.preference(0, Registration.PUBLIC_PREFERENCE))
             : Registration.ofPreference(chosen);
     isSignUpChosen = chosen.isPresent();
     isSsoRequired = chat.ssoPolicy().required();

@@ -10,13 +10,9 @@ import java.util.Optional;
 /// @param isOnNetwork whether other machines can connect, directly or through a proxy
 /// @param hasProxy whether a web connection from loopback may come from another machine
 /// @param wasOnNetwork whether the cluster was on the network under an earlier release, which did
-///   not store [#PUBLIC]
+///   not store [Registration#PUBLIC_PREFERENCE]
 public record Exposure(boolean isOnNetwork, boolean hasProxy, boolean wasOnNetwork) {
   public static final Exposure LOOPBACK = new Exposure(false, false, false);
-
-  /// The cluster's preference that exists if the cluster is no trial. Its absence is the safe
-  /// state, so older data and backups are protected too.
-  public static final String PUBLIC = "public";
 
   /// Returns whether a connection may come from another machine.
   public boolean isOutsider(boolean isLoopback, boolean isWeb) {
@@ -26,9 +22,9 @@ public record Exposure(boolean isOnNetwork, boolean hasProxy, boolean wasOnNetwo
   /// Returns the mode that applies to outsiders once the cluster has accounts.
   ///
   /// @param chosen the value of `Registration.PREFERENCE`
-  /// @param isPublic whether [#PUBLIC] exists
-  public Registration forOutsiders(Optional<String> chosen, boolean isPublic) {
-    return chosen.isEmpty() && !isPublic && !wasOnNetwork
+  /// @param isPublic the value of `Registration.PUBLIC_PREFERENCE`
+  public Registration forOutsiders(Optional<String> chosen, Optional<String> isPublic) {
+    return chosen.isEmpty() && !isPublic.map(Boolean::parseBoolean).orElse(wasOnNetwork)
         ? Registration.TEAM
         : Registration.ofPreference(chosen);
   }

@@ -45,7 +45,7 @@ public final class TrialGuard implements Workers.Work {
   public void beforeAccount(ClientConnection connection)
       throws RequestRejectedException, InterruptedException {
     boolean isExposed = exposure.isOnNetwork() || isOutsider(connection);
-    if (isPublic() == isExposed || isDecided()) {
+    if (stored().map(Boolean::parseBoolean).orElse(false) == isExposed || isDecided()) {
       return;
     }
     // A new member has no accounts until it has caught up.
@@ -64,7 +64,7 @@ public final class TrialGuard implements Workers.Work {
   /// Returns the mode that applies to `connection`, after [#beforeAccount].
   Registration registration(ClientConnection connection) {
     return isOutsider(connection)
-        ? exposure.forOutsiders(chosen(), isPublic())
+        ? exposure.forOutsiders(chosen(), stored())
         : Registration.ofPreference(chosen());
   }
 
@@ -76,8 +76,8 @@ public final class TrialGuard implements Workers.Work {
     return chosen().isPresent() || node.reads().accounts() > 0;
   }
 
-  private boolean isPublic() {
-    return node.reads().preference(CLUSTER, Exposure.PUBLIC).isPresent();
+  private Optional<String> stored() {
+    return node.reads().preference(CLUSTER, Registration.PUBLIC_PREFERENCE);
   }
 
   private boolean isOutsider(ClientConnection connection) {
@@ -90,14 +90,17 @@ public final class TrialGuard implements Workers.Work {
         new RequestKey(
             CLUSTER, Optional.empty(), "~" + UUID.randomUUID(), Digest.of(Digest.bytesOf(text)));
     return new Command.SetPreference(
-        WriteHandler.UNSTAMPED, key, Exposure.PUBLIC, Optional.of(text).filter(_ -> isPublic));
+        WriteHandler.UNSTAMPED,
+        key,
+        Registration.PUBLIC_PREFERENCE,
+        Optional.of(text).filter(_ -> isPublic));
   }
 
   /// Stores that a cluster from an earlier release is public, if it was on the network.
   @Override
   public long step() {
     try {
-      if (!exposure.wasOnNetwork() || isPublic()) {
+      if (!exposure.wasOnNetwork() || stored().isPresent()) {
         return DONE;
       }
       if (node.views().current().primary().isPresent() && !node.views().isLagging()) {

@@ -7,6 +7,7 @@ import holdfast.chat.ChatState;
 import holdfast.chat.Command;
 import holdfast.chat.dedup.RequestAges;
 import holdfast.chat.model.EntryId;
+import holdfast.chat.model.Registration;
 import holdfast.chat.model.Retention;
 import holdfast.storage.chat.AppliedState;
 import holdfast.storage.chat.ChatRows;
@@ -140,6 +141,13 @@ public final class DirectorySeeder {
         .set(2, RequestAges.PREFERENCE)
         .update();
     pauseRetention(sqlite);
+    if (!Schema.isAtLeast(sqlite, Schema.VERSION_1_6)) {
+      // The copy may be a trial, whatever addresses the new members have.
+      sqlite
+          .prepare("INSERT OR IGNORE INTO preference(account, name, value) VALUES (0, ?, 'false')")
+          .set(1, Registration.PUBLIC_PREFERENCE)
+          .update();
+    }
     // Reset the command version to the lowest that this schema allows. The new members negotiate it
     // again, and then run any migrations that the copy lacks.
     sqlite.run("UPDATE state SET command_version = " + Schema.MAIN.commandVersionNeeded(sqlite));
