@@ -109,6 +109,8 @@ export class Log extends Component {
   /** Applies the events, if there are any, and scrolls to the position that the mode and the layout call for. */
   update(...events) {
     const view = this.measure();
+    // An open edit holds the list against arrivals, but not against the user's own jump.
+    if (events.some(event => event?.type === 'jumped')) view.editTop = Infinity;
     for (const event of events.filter(Boolean)) this.following = transition(this.following, event, view);
     this.scrollTo(scrollTarget(this.following, view) ?? view.top);
     this.record({ ...view, top: this.box.scrollTop });
