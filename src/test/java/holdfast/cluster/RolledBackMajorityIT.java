@@ -24,7 +24,7 @@ final class RolledBackMajorityIT {
   @Test
   void statusNamesTheOnlyCopyUntilItIsRestored() throws Exception {
     try (ServerProcesses servers =
-        ServerProcesses.create(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+        ServerProcesses.create(3, ServerProcesses.LONG_ELECTION_TIMEOUT, "request.timeout=30s")) {
       servers.startAll();
       servers.awaitPrimary();
       for (int number : MAJORITY) {
