@@ -91,7 +91,7 @@ final class ExternalAccountsTest {
     servers.register("hidden-deleted");
     operator.ok("REMOVE_ACCOUNT", "{'username':'hidden-deleted'}");
     try (RawClient owner = servers.as(ann, 1);
-        RawClient stranger = servers.as(hidden, 1);
+        RawClient other = servers.as(hidden, 1);
         RawClient external = servers.client(1)) {
       owner.ok("CREATE_ROOM", "{'room':'#shared'}");
       operator.ok(
@@ -119,12 +119,12 @@ final class ExternalAccountsTest {
       owner.ok("SET_ROLE", "{'room':'#shared','username':'eve','role':'moderator'}");
       owner.ok("INVITE", "{'room':'#shared','username':'hidden'}");
       owner.ok("BAN", "{'room':'#shared','username':'hidden-banned'}");
-      stranger.ok("SET_PROFILE", "{'name':'Hidden Person'}");
-      stranger.ok("BLOCK", "{'username':'eve'}");
-      stranger.ok("CREATE_ROOM", "{'room':'#hidden','topic':'hidden topic'}");
+      other.ok("SET_PROFILE", "{'name':'Hidden Person'}");
+      other.ok("BLOCK", "{'username':'eve'}");
+      other.ok("CREATE_ROOM", "{'room':'#hidden','topic':'hidden topic'}");
       owner.ok("JOIN_ROOM", "{'room':'#hidden'}");
-      stranger.ok("SEND", "{'to':'#hidden','text':'hidden plans for @eve'}");
-      stranger.ok("SEND", "{'to':'@ann','text':'hidden plans'}");
+      other.ok("SEND", "{'to':'#hidden','text':'hidden plans for @eve'}");
+      other.ok("SEND", "{'to':'@ann','text':'hidden plans'}");
       operator.ok("ANNOUNCE", "{'text':'hidden news'}");
     }
   }
@@ -262,7 +262,7 @@ final class ExternalAccountsTest {
   @Test
   void ircCommandsRevealNothingHidden() throws Exception {
     try (IrcSocket irc = IrcSocket.signIn(ircPort, "eve", CAPABILITIES);
-        IrcSocket stranger = IrcSocket.signIn(ircPort, "hidden", "")) {
+        IrcSocket other = IrcSocket.signIn(ircPort, "hidden", "")) {
       assertTrue(run(irc, "PING welcome").contains("NOTICE #shared :External people"));
       for (Row row : Row.of(ExternalPaths.IRC_COMMANDS)) {
         if (Kind.valueOf(row.kind()) == Kind.NAMES) {
@@ -276,8 +276,8 @@ final class ExternalAccountsTest {
           assertNothingHidden(run(irc, row.sent()));
         }
       }
-      // The stranger is monitored now.
-      run(stranger, "AWAY :hidden reason\\nSETNAME :Hidden Name");
+      // The other is monitored now.
+      run(other, "AWAY :hidden reason\\nSETNAME :Hidden Name");
       try (RawClient owner = servers.as(ann, 1)) {
         // Changes of profiles are delivered in order.
         owner.ok("SET_PROFILE", "{'name':'Ann Last'}");
@@ -304,22 +304,22 @@ final class ExternalAccountsTest {
         RawClient owner = servers.as(ann, 1)) {
       TestUser newcomer = servers.register("hidden-newcomer");
       owner.ok("SEND", "{'to':'@hidden-newcomer','text':'hidden hello'}");
-      try (RawClient stranger = servers.as(newcomer, 1)) {
-        stranger.ok("MARK_READ", "{'conversation':'@ann','seq':1}");
-        stranger.ok("JOIN_ROOM", "{'room':'#hidden'}");
-        stranger.ok("TYPING", "{'conversation':'@eve'}");
+      try (RawClient other = servers.as(newcomer, 1)) {
+        other.ok("MARK_READ", "{'conversation':'@ann','seq':1}");
+        other.ok("JOIN_ROOM", "{'room':'#hidden'}");
+        other.ok("TYPING", "{'conversation':'@eve'}");
         typist.ok("TYPING", "{'conversation':'#hidden'}");
-        long seq = stranger.ok("SEND", "{'to':'#hidden','text':'@eve @all'}").path("seq").asLong();
+        long seq = other.ok("SEND", "{'to':'#hidden','text':'@eve @all'}").path("seq").asLong();
         String message = "{'conversation':'#hidden','seq':" + seq;
-        stranger.ok("EDIT", message + ",'text':'hidden edit'}");
-        stranger.ok("REACT", message + ",'emoji':'👍'}");
-        stranger.ok("DELETE", message + "}");
-        String file = FileClient.send(stranger, "#hidden", FileClient.image(100));
+        other.ok("EDIT", message + ",'text':'hidden edit'}");
+        other.ok("REACT", message + ",'emoji':'👍'}");
+        other.ok("DELETE", message + "}");
+        String file = FileClient.send(other, "#hidden", FileClient.image(100));
         operator.ok("REMOVE_FILES", "{'files':['%s']}".formatted(file));
         owner.ok("INVITE", "{'room':'#shared','username':'hidden-newcomer'}");
         owner.ok("KICK", "{'room':'#shared','username':'hidden-newcomer'}");
         operator.ok("ANNOUNCE", "{'text':'hidden news'}");
-        stranger.ok("SET_PROFILE", "{'name':'Hidden Newcomer'}");
+        other.ok("SET_PROFILE", "{'name':'Hidden Newcomer'}");
       }
 
       Set<String> awaited =
@@ -349,8 +349,8 @@ final class ExternalAccountsTest {
   @Test
   void hiddenFileIsMissing() throws Exception {
     try (RawClient external = servers.as(eve, 1);
-        RawClient stranger = servers.as(hidden, 1)) {
-      String file = FileClient.send(stranger, "#hidden", FileClient.image(100));
+        RawClient other = servers.as(hidden, 1)) {
+      String file = FileClient.send(other, "#hidden", FileClient.image(100));
       var missing = FileClient.get(servers, 1, FileClient.link(external, FileClient.newId()));
       var secret = FileClient.get(servers, 1, FileClient.link(external, file));
       assertEquals(404, secret.statusCode());
@@ -361,7 +361,7 @@ final class ExternalAccountsTest {
   @Test
   void changeReachesOpenConnectionsAtOnceInBothDirections() throws Exception {
     try (RawClient changed = servers.as(servers.register("hidden-temp"), 1);
-        RawClient stranger = servers.as(hidden, 1)) {
+        RawClient other = servers.as(hidden, 1)) {
       changed.ok("MEMBERS", "{'room':'#hidden'}");
       operator.ok("SET_EXTERNAL", "{'username':'hidden-temp'}");
       changed.error("NO_SUCH_ROOM", "MEMBERS", "{'room':'#hidden'}");
@@ -370,12 +370,12 @@ final class ExternalAccountsTest {
 
       // A conversation makes its two accounts known to each other, and so does an invitation a
       // room.
-      stranger.ok("SEND", "{'to':'@hidden-temp','text':'hello'}");
+      other.ok("SEND", "{'to':'@hidden-temp','text':'hello'}");
       changed.ok("SEND", "{'to':'@hidden','text':'hello'}");
       assertEquals(
           List.of("hidden", "hidden-temp"),
           changed.ok("USERS", "{}").findValuesAsString("username"));
-      stranger.ok("INVITE", "{'room':'#hidden','username':'hidden-temp'}");
+      other.ok("INVITE", "{'room':'#hidden','username':'hidden-temp'}");
       assertEquals(List.of("#hidden"), changed.ok("ROOMS", "{}").findValuesAsString("room"));
       changed.error("NOT_A_MEMBER", "MEMBERS", "{'room':'#hidden'}");
 
