@@ -185,6 +185,8 @@ final class WebPageUnreadIT {
     ChatPage page = signIn(browsers.visitor(), servers, "amy");
     assertThat(page.page()).hasTitle(Pattern.compile("^\\(1\\) "));
     assertThat(page.page().locator("nav li")).hasCount(1_001);
+    // The list scrolls to the open room.
+    page.go("room-0");
     Locator row = page.page().locator("nav li.unread");
     assertThat(row).not().isInViewport();
     page.page().locator(".out-of-view button").getByText("1 for you").click();
