@@ -100,7 +100,8 @@ final class Inventory {
   }
 
   /// Lists the libraries, then each distinct licence text with the libraries that it applies to.
-  private static String notices(JsonNode bom, Path libraries, Path supplied, String preact) throws IOException {
+  private static String notices(JsonNode bom, Path libraries, Path supplied, String preact)
+      throws IOException {
     StringBuilder notices =
         new StringBuilder(
             INTRODUCTION.formatted(
