@@ -190,11 +190,11 @@ final class HandOverTest {
       robot.ok("LOGIN", "{'username':'robot','password':'kibomu-refina'}");
       assertEquals(
           List.of("chief"), robot.ok("SESSIONS", "{}").path("resets").findValuesAsString("by"));
-      robot.ok("CREATE_ROOM", "{'room':'#builds'}");
+      robot.ok("CREATE_ROOM", "{'room':'#robots'}");
       for (JsonNode list :
           List.of(
               person.ok("USERS", "{'pattern':'robot'}"),
-              person.ok("MEMBERS", "{'room':'#builds'}"),
+              person.ok("MEMBERS", "{'room':'#robots'}"),
               person.ok("PROFILES", "{'usernames':['robot','chief']}"),
               account(chief, "robot"))) {
         assertEquals(List.of("bot"), list.findValuesAsString("kind"), list::toString);
