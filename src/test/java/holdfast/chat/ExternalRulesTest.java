@@ -186,7 +186,8 @@ final class ExternalRulesTest {
                 new Command.SetAdministrator(
                     chat.now(), chat.own(0), actor, random.nextInt(4) > 0));
         case 2 -> chat.apply(new Command.GiveRoom(chat.now(), chat.own(0), room, actor));
-        case 3 -> chat.setRole(actor, room, other, RoomRole.values()[random.nextInt(3)]);
+        case 3 ->
+            chat.setRole(actor, room, other, List.of(RoomRole.values()).get(random.nextInt(3)));
         case 4, 5 -> chat.leave(actor, room);
         case 6 -> chat.invite(actor, room, other);
         case 7 -> chat.send(actor, ConversationId.room(room), "hello");
