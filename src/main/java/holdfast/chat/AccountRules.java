@@ -475,16 +475,20 @@ final class AccountRules {
     if (rejection.isPresent()) {
       return rejection.get();
     }
+    boolean isChanged = account.get().isDisabled() != disable.disabled();
+    if (isChanged) {
+      // This event comes first, because a command's room events must have consecutive parts.
+      revokeTokens(change, disable.account(), change.id(), false);
+    }
     boolean isHandedOver = handOvers.apply(change, handOver);
     boolean isAdmitted = !disable.disabled() && account.get().uninvited();
     if (isAdmitted) {
       state.setInvited(disable.account());
     }
-    if (account.get().isDisabled() == disable.disabled()) {
+    if (!isChanged) {
       return isAdmitted || isHandedOver ? change.done() : change.doneWithoutEffect();
     }
     state.setDisabled(disable.account(), disable.disabled() ? change.time() : 0);
-    revokeTokens(change, disable.account(), change.id(), false);
     if (disable.disabled()) {
       onDisabled(change, disable.account(), RoomOwnership.of(state));
     }

@@ -79,7 +79,16 @@ final class SimulationTest {
   /// change.
   @ParameterizedTest
   @ValueSource(
-      longs = {1098, 3342, 813_735_646, 827_844_608, 827_844_765, 1_798_900_098, 1_798_901_047})
+      longs = {
+        146,
+        1098,
+        3342,
+        813_735_646,
+        827_844_608,
+        827_844_765,
+        1_798_900_098,
+        1_798_901_047
+      })
   void seedsThatOnceFailedPass(long seed) {
     Queue<String> failures = new ConcurrentLinkedQueue<>();
     assertTrue(run(seed, failures).isPresent(), failures::toString);
