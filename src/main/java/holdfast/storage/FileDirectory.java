@@ -238,7 +238,7 @@ public final class FileDirectory {
   }
 
   /// Replaces this directory's hard links to `other` by copies. They leave `reserveBytes` free, and
-  /// the size of all files once more, so that they do not take the space for future uploads.
+  /// the size of all files in addition, so that they do not take the space for future uploads.
   /// Returns the files for which there was no space.
   public List<StoredFile> separateFrom(FileDirectory other, long reserveBytes) throws IOException {
     List<StoredFile> linked = new ArrayList<>();
