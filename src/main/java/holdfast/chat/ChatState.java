@@ -292,6 +292,9 @@ public interface ChatState extends OwnershipState, Visibility.Facts {
 
   void setRoomOptions(long room, RoomOptions options);
 
+  /// Puts a room on hold, or lifts its hold. Requires command version 6.
+  void setOnHold(long room, boolean isOnHold);
+
   /// Records which account has archived the room, or 0 if it is reopened. Requires command version
   /// 3.
   void setArchiver(long room, long account);

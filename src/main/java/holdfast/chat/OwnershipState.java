@@ -1,6 +1,7 @@
 package holdfast.chat;
 
 import holdfast.chat.model.Account;
+import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomOptions;
@@ -26,6 +27,10 @@ public interface OwnershipState {
 
   /// Returns the room's title, and who may post in it. Called for every message.
   RoomOptions roomOptions(long room);
+
+  /// Returns whether the conversation is a room on hold, in which nothing may be deleted or edited.
+  /// It is false before command version 6.
+  boolean isOnHold(ConversationId conversation);
 
   /// Returns the last registered member who left the room. Requires command version 5.
   Optional<Room.Keeper> keeper(long room);

@@ -98,6 +98,7 @@ public final class MemoryChatState implements ChatState {
   private final Map<Long, Long> archivers = new HashMap<>();
   private final Map<Long, Optional<Room.Keeper>> keepers = new HashMap<>();
   private final Map<Long, Boolean> guestsOnly = new HashMap<>();
+  private final Map<Long, Boolean> onHold = new HashMap<>();
   private Timelines timelines = Timelines.FIRST;
   private DedupFreeze freeze = DedupFreeze.NONE;
   private int commandVersion = 1;
@@ -187,6 +188,7 @@ public final class MemoryChatState implements ChatState {
     copy.archivers.putAll(archivers);
     copy.keepers.putAll(keepers);
     copy.guestsOnly.putAll(guestsOnly);
+    copy.onHold.putAll(onHold);
     copy.timelines = timelines;
     copy.freeze = freeze;
     copy.commandVersion = commandVersion;
@@ -233,6 +235,7 @@ public final class MemoryChatState implements ChatState {
         archivers,
         keepers,
         guestsOnly,
+        onHold,
         timelines,
         freeze,
         commandVersion);
@@ -628,6 +631,16 @@ public final class MemoryChatState implements ChatState {
   @Override
   public void setKeeper(long room, Optional<Room.Keeper> keeper) {
     put(keepers, room, keeper);
+  }
+
+  @Override
+  public boolean isOnHold(ConversationId conversation) {
+    return conversation.isRoom() && onHold.getOrDefault(conversation.roomId(), false);
+  }
+
+  @Override
+  public void setOnHold(long room, boolean isOnHold) {
+    put(onHold, room, isOnHold);
   }
 
   @Override

@@ -136,6 +136,20 @@ public final class ChatRows {
         .orElse(RoomOptions.DEFAULT);
   }
 
+  /// See `OwnershipState.isOnHold`.
+  public boolean isOnHold(ConversationId conversation) {
+    return conversation.isRoom()
+        && main.query("SELECT count(*) FROM room WHERE id = ? AND " + holdColumn(main))
+                .with(conversation.roomId())
+                .number()
+            > 0;
+  }
+
+  /// Returns the SQL for `room.on_hold`, which is 0 until the schema has that column.
+  static String holdColumn(Sqlite main) {
+    return Schema.isAtLeast(main, Schema.VERSION_1_6) ? "on_hold" : "0";
+  }
+
   /// Returns the SQL for `room_option.is_group`, which is 0 until the schema has that column.
   private static String groupColumn(Sqlite main) {
     return Schema.isAtLeast(main, Schema.VERSION_1_3) ? "is_group" : "0";

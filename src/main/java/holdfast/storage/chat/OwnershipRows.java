@@ -2,6 +2,7 @@ package holdfast.storage.chat;
 
 import holdfast.chat.OwnershipState;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomOptions;
@@ -51,6 +52,11 @@ final class OwnershipRows implements OwnershipState {
   @Override
   public RoomOptions roomOptions(long room) {
     return rows.roomOptions(room);
+  }
+
+  @Override
+  public boolean isOnHold(ConversationId conversation) {
+    return rows.isOnHold(conversation);
   }
 
   @Override

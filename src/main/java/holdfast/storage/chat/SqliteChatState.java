@@ -787,6 +787,16 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public boolean isOnHold(ConversationId conversation) {
+    return rows.isOnHold(conversation);
+  }
+
+  @Override
+  public void setOnHold(long room, boolean isOnHold) {
+    updateOneRow(updateRoom(room, "on_hold = ?2").set(2, isOnHold ? 1 : 0));
+  }
+
+  @Override
   public void setArchiver(long room, long account) {
     updateOneRow(updateRoom(room, "archiver = ?2").set(2, account));
   }

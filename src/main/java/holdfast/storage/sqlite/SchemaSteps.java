@@ -253,6 +253,7 @@ final class SchemaSteps {
               new Column("account", "kind", "TEXT", "'ORDINARY'"),
               // The account that is responsible for a bot, or 0.
               new Column("account", "responsible", "INTEGER", "0"),
+              new Column("room", "on_hold", "INTEGER", "0"),
               // See InviteCode. The ids are separated by spaces.
               new Column("invite_code", "external_rooms", "TEXT", "''")),
           """
