@@ -392,7 +392,7 @@ final class AccountRules {
   /// Rejects a username that is taken. A deleted account keeps its name, unless it was a guest
   /// account.
   private Optional<Outcome> checkNameFree(ChatChange change, String username) {
-    return state.accountNamed(username).isPresent()
+    return state.isUsernameTaken(username)
         ? Optional.of(
             change.reject(
                 RejectionCode.USERNAME_TAKEN, username + " is taken; choose another name"))

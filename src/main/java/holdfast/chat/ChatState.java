@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 /// Read marks, mentions, room events, message changes and requests are append-only, so a client
 /// that was offline can catch up by reading their newest rows. Message rows can change: EDIT and
 /// DELETE update the message's row, and also append a message change.
-public interface ChatState extends OwnershipState, Visibility.Facts {
+public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
   /// Returns the time of the last applied command that carries a timestamp, initially 0.
   long time();
 
@@ -63,8 +63,6 @@ public interface ChatState extends OwnershipState, Visibility.Facts {
 
   /// Raises the command version, and runs the schema migrations that belong to it.
   void setCommandVersion(int version);
-
-  Optional<Account> accountNamed(String username);
 
   /// Returns the account that is linked to this single sign-on identity.
   Optional<Account> accountOf(Identity identity);
@@ -278,9 +276,6 @@ public interface ChatState extends OwnershipState, Visibility.Facts {
 
   /// Adds or replaces a profile.
   void putProfile(Profile profile);
-
-  /// Returns the open room with this name, which includes `#`.
-  Optional<Room> roomNamed(String name);
 
   void addRoom(Room room);
 

@@ -98,7 +98,7 @@ final class ImportRules {
     }
     // A name that is already taken is not an error for a bot, because bots with the same name share
     // an account, as webhooks do.
-    if (named.isPresent() && !command.existing() && !isBot) {
+    if (state.isUsernameTaken(username) && !command.existing() && !(isBot && named.isPresent())) {
       return change.reject(
           RejectionCode.USERNAME_TAKEN, username + " is taken; choose another name");
     }

@@ -76,6 +76,11 @@ public final class MemoryChatState implements ChatState {
 
   private record SessionKey(long account, long id) {}
 
+  /// Identifies a former name. Either `account` or `room` is 0.
+  private record FormerName(long account, long room, String name) {}
+
+  private record Rename(long id, int part, boolean isRetired) {}
+
   private final Journal journal;
   private final Map<Invitation, Boolean> invitations = new HashMap<>();
   private final Map<BanKey, RoomBan> bans = new HashMap<>();
@@ -94,6 +99,7 @@ public final class MemoryChatState implements ChatState {
   private final Map<Long, RoomOptions> roomOptions = new HashMap<>();
   private final Map<Long, ImportItem> importItems = new HashMap<>();
   private final Map<Long, Long> creators = new HashMap<>();
+  private final Map<FormerName, Rename> formerNames = new HashMap<>();
   private final Map<Long, Long> responsibles = new HashMap<>();
   private final Map<Long, Long> archivers = new HashMap<>();
   private final Map<Long, Optional<Room.Keeper>> keepers = new HashMap<>();
@@ -184,6 +190,7 @@ public final class MemoryChatState implements ChatState {
     copy.roomOptions.putAll(roomOptions);
     copy.importItems.putAll(importItems);
     copy.creators.putAll(creators);
+    copy.formerNames.putAll(formerNames);
     copy.responsibles.putAll(responsibles);
     copy.archivers.putAll(archivers);
     copy.keepers.putAll(keepers);
@@ -231,6 +238,7 @@ public final class MemoryChatState implements ChatState {
         roomOptions,
         importItems,
         creators,
+        formerNames,
         responsibles,
         archivers,
         keepers,
@@ -334,6 +342,86 @@ public final class MemoryChatState implements ChatState {
   @Override
   public Optional<Account> accountNamed(String username) {
     return Optional.ofNullable(accountIds.get(username)).map(accounts::get);
+  }
+
+  @Override
+  public boolean isUsernameTaken(String username) {
+    return accountIds.containsKey(username)
+        || formerNames.keySet().stream().anyMatch(former -> former.name().equals(username));
+  }
+
+  @Override
+  public List<String> accountAliases(long account) {
+    return aliases(account, 0);
+  }
+
+  @Override
+  public List<String> roomAliases(long room) {
+    return aliases(0, room);
+  }
+
+  private List<String> aliases(long account, long room) {
+    return formerNames.keySet().stream()
+        .filter(former -> former.account() == account && former.room() == room)
+        .filter(former -> !formerNames.get(former).isRetired())
+        .sorted(Comparator.comparingLong(former -> formerNames.get(former).id()))
+        .map(FormerName::name)
+        .toList();
+  }
+
+  @Override
+  public void renameAccount(long id, int part, long account, String newName) {
+    Account old = existing(accounts, account);
+    rename(
+        new FormerName(account, 0, old.username()),
+        new Rename(id, part, false),
+        newName,
+        accountIds);
+    put(
+        accounts,
+        account,
+        new Account(
+            account,
+            newName,
+            old.passwordHash(),
+            old.generation(),
+            old.created(),
+            old.lastSeen(),
+            old.deleted(),
+            old.disabled(),
+            old.reset(),
+            old.uninvited(),
+            old.identity(),
+            old.kind()));
+  }
+
+  @Override
+  public void renameRoom(long id, int part, long room, String newName) {
+    Room old = existing(rooms, room);
+    Check.that(!old.closed(), "%s is closed", old);
+    rename(new FormerName(0, room, old.name()), new Rename(id, part, false), newName, openRooms);
+    put(rooms, room, new Room(room, newName, old.topic(), old.isPrivate(), false, old.pins()));
+  }
+
+  private void rename(FormerName former, Rename rename, String newName, Map<String, Long> ids) {
+    Check.that(commandVersion >= Command.VERSION_1_6, "renames need command version 6");
+    FormerName reused = new FormerName(former.account(), former.room(), newName);
+    if (formerNames.containsKey(reused)) {
+      remove(formerNames, reused);
+    } else {
+      insert(ids, newName, former.account() + former.room());
+    }
+    insert(formerNames, former, rename);
+  }
+
+  @Override
+  public void retireAliases(long account) {
+    for (String alias : accountAliases(account)) {
+      FormerName former = new FormerName(account, 0, alias);
+      Rename rename = formerNames.get(former);
+      put(formerNames, former, new Rename(rename.id(), rename.part(), true));
+      remove(accountIds, alias);
+    }
   }
 
   @Override
@@ -614,6 +702,7 @@ public final class MemoryChatState implements ChatState {
     Check.that(!old.closed() && rowsOf(members, id).isEmpty(), "%s is closed", old);
     put(rooms, id, new Room(id, old.name(), old.topic(), old.isPrivate(), true, old.pins()));
     remove(openRooms, old.name());
+    roomAliases(id).forEach(alias -> remove(openRooms, alias));
     insert(closedAt, id, now);
     removeAllFrom(id);
   }

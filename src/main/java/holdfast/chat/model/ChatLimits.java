@@ -34,6 +34,9 @@ public record ChatLimits(
   /// The maximum number of guests in the cluster at any time.
   public static final int GUESTS_MAX = 2_000;
 
+  /// The maximum number of aliases of one account or room.
+  public static final int ALIASES_MAX = 16;
+
   private static final int INVITATIONS_MAX = 1_000;
   private static final int BANS_MAX = 10_000;
   private static final int BLOCKS_MAX = 1_000;

@@ -104,8 +104,8 @@ public final class ChatRows {
         .first(ChatRows::readAccount);
   }
 
-  /// Returns the account with this name. The subquery makes SQLite read the name from the row
-  /// instead of the SQL index. If that name differs from `username`, the lookup has detected
+  /// Returns the account with this name or alias. The subquery makes SQLite read the name from the
+  /// row instead of the SQL index. If that name differs from `username`, the lookup has detected
   /// corruption.
   public Optional<Account> accountNamed(String username) {
     return main.query(
@@ -114,7 +114,14 @@ public final class ChatRows {
                 + " FROM account WHERE id = (SELECT id FROM account WHERE username = ?)")
         .set(1, username)
         .first(ChatRows::readAccount)
-        .filter(found -> requireName(found.username(), username));
+        .filter(found -> requireName(found.username(), username))
+        .or(() -> new FormerNameRows(main).account(username).flatMap(this::account));
+  }
+
+  /// See `NameState.isUsernameTaken`.
+  public boolean isUsernameTaken(String username) {
+    return accountNamed(username).isPresent()
+        || new FormerNameRows(main).isFormerUsername(username);
   }
 
   public long accountCount() {
@@ -204,6 +211,7 @@ public final class ChatRows {
         .first(ChatRows::readRoom);
   }
 
+  /// Returns the open room with this name or alias.
   public Optional<Room> roomNamed(String name) {
     return main.query(
             "SELECT "
@@ -211,7 +219,8 @@ public final class ChatRows {
                 + " FROM room WHERE id = (SELECT id FROM room WHERE name = ? AND closed = 0)")
         .set(1, name)
         .first(ChatRows::readRoom)
-        .filter(found -> requireName(found.name(), name));
+        .filter(found -> requireName(found.name(), name))
+        .or(() -> new FormerNameRows(main).room(name).flatMap(this::room));
   }
 
   /// Checks that a row found through an index has the name that was looked up. Throws if the name

@@ -82,6 +82,7 @@ public final class SqliteChatState implements ChatState {
   private final MessageRows messages;
   private final FileRows files;
   private final OwnershipRows ownership;
+  private final FormerNameRows formerNames;
   private final ReplyIndex replies;
 
   private final RowCache<Long, Account> accounts;
@@ -104,6 +105,7 @@ public final class SqliteChatState implements ChatState {
     messages = new MessageRows(main);
     files = new FileRows(main);
     ownership = new OwnershipRows(main);
+    formerNames = new FormerNameRows(main);
     replies = new ReplyIndex(main);
     accounts = new RowCache<>(ACCOUNTS_MAX, rows::account);
     names = new RowCache<>(NAMES_MAX, name -> rows.accountNamed(name).map(Account::id));
@@ -174,6 +176,29 @@ public final class SqliteChatState implements ChatState {
   @Override
   public Optional<Account> accountNamed(String username) {
     return names.row(username).flatMap(this::account);
+  }
+
+  @Override
+  public boolean isUsernameTaken(String username) {
+    return rows.isUsernameTaken(username);
+  }
+
+  @Override
+  public List<String> accountAliases(long account) {
+    return formerNames.accountAliases(account);
+  }
+
+  @Override
+  public void renameAccount(long id, int part, long account, String newName) {
+    formerNames.add(id, part, account, 0, account(account).orElseThrow().username(), newName);
+    names.invalidate(newName);
+    updateOneRow(updateAccount(account, "username = ?2").set(2, newName));
+  }
+
+  @Override
+  public void retireAliases(long account) {
+    accountAliases(account).forEach(names::invalidate);
+    formerNames.retire(account);
   }
 
   @Override
@@ -739,6 +764,17 @@ public final class SqliteChatState implements ChatState {
   @Override
   public Optional<Room> roomNamed(String name) {
     return rows.roomNamed(name);
+  }
+
+  @Override
+  public List<String> roomAliases(long room) {
+    return formerNames.roomAliases(room);
+  }
+
+  @Override
+  public void renameRoom(long id, int part, long room, String newName) {
+    formerNames.add(id, part, 0, room, room(room).orElseThrow().name(), newName);
+    updateOneRow(updateRoom(room, "name = ?2").set(2, newName));
   }
 
   @Override

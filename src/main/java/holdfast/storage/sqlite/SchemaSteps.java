@@ -259,6 +259,13 @@ final class SchemaSteps {
           """
           CREATE INDEX external_account ON account(id) WHERE kind = 'EXTERNAL';
           CREATE INDEX account_by_responsible ON account(responsible) WHERE responsible <> 0;
+          -- See NameState. id, part: those of the rename. A row has either an account or a room.
+          CREATE TABLE former_name(id INTEGER NOT NULL, part INTEGER NOT NULL,
+            account INTEGER NOT NULL, room INTEGER NOT NULL, name TEXT NOT NULL,
+            retired INTEGER NOT NULL DEFAULT 0, PRIMARY KEY (id, part)) STRICT, WITHOUT ROWID;
+          CREATE INDEX former_name_by_name ON former_name(name);
+          CREATE INDEX former_name_of_account ON former_name(account) WHERE account <> 0;
+          CREATE INDEX former_name_of_room ON former_name(room) WHERE room <> 0;
           -- See KeeperRules.onOwnerDisabled. role 2: owner.
           UPDATE room SET keeper = 0, keeper_role = 0 WHERE keeper <> 0 AND EXISTS (
             SELECT 1 FROM room_member m CROSS JOIN account a ON a.id = m.account

@@ -112,6 +112,8 @@ public final class Tables {
         id source account:kept low high locked
       expired_prefix | MUTABLE | 5 | one per conversation
         low high seq message:kept id part
+      former_name | MUTABLE | 6 | ChatLimits.ALIASES_MAX per account or room
+        id part account:kept room:kept name retired
       timeline | MUTABLE | 1 | EntryId.TIMELINE_NUMBER_MAX
         timeline first_id
       state | MUTABLE | 1 | one row

@@ -1,0 +1,79 @@
+package holdfast.storage.chat;
+
+import holdfast.storage.sqlite.Schema;
+import holdfast.storage.sqlite.Sqlite;
+import java.util.List;
+import java.util.Optional;
+
+/// Reads and writes the table `former_name`; see `NameState`. Before schema version 6, it reads as
+/// empty.
+public final class FormerNameRows {
+  private final Sqlite main;
+
+  public FormerNameRows(Sqlite main) {
+    this.main = main;
+  }
+
+  private boolean exists() {
+    return Schema.isAtLeast(main, Schema.VERSION_1_6);
+  }
+
+  /// Returns the account that has this alias.
+  Optional<Long> account(String alias) {
+    return lookUp("SELECT account FROM former_name WHERE name = ? AND NOT retired", alias);
+  }
+
+  /// Returns the open room that has this alias.
+  Optional<Long> room(String alias) {
+    return lookUp(
+        "SELECT room FROM former_name f CROSS JOIN room r ON r.id = f.room"
+            + " WHERE f.name = ? AND r.closed = 0",
+        alias);
+  }
+
+  /// Returns whether an account had this name, even if it no longer resolves.
+  public boolean isFormerUsername(String name) {
+    return lookUp("SELECT account FROM former_name WHERE name = ?", name).isPresent();
+  }
+
+  private Optional<Long> lookUp(String sql, String name) {
+    return exists() ? main.query(sql).set(1, name).first(row -> row.getLong(1)) : Optional.empty();
+  }
+
+  /// Returns the account's aliases, oldest first.
+  public List<String> accountAliases(long account) {
+    return aliases("account = ? AND account <> 0", account);
+  }
+
+  /// Returns the room's aliases, oldest first.
+  public List<String> roomAliases(long room) {
+    return aliases("room = ? AND room <> 0", room);
+  }
+
+  private List<String> aliases(String condition, long owner) {
+    return exists()
+        ? main.query(
+                "SELECT name FROM former_name WHERE " + condition + " AND NOT retired ORDER BY id")
+            .with(owner)
+            .list(row -> row.getString(1))
+        : List.of();
+  }
+
+  /// Records a rename of either an account or a room; the other id is 0.
+  void add(long id, int part, long account, long room, String oldName, String newName) {
+    main.query("DELETE FROM former_name WHERE account = ? AND room = ? AND name = ?")
+        .with(account, room)
+        .set(3, newName)
+        .update();
+    main.query("INSERT INTO former_name(id, part, account, room, name) VALUES (?, ?, ?, ?, ?)")
+        .with(id, part, account, room)
+        .set(5, oldName)
+        .update();
+  }
+
+  void retire(long account) {
+    main.query("UPDATE former_name SET retired = 1 WHERE account = ? AND account <> 0")
+        .with(account)
+        .update();
+  }
+}
