@@ -306,14 +306,25 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
 
   /// Sets `code` as the one-time password of an unclaimed imported account. The code must be
   /// random, because it is stored with a fast hash.
-  record IssueClaim(RequestHeader header, String username, @Secret String code)
+  ///
+  /// @param email an address that claims the account through single sign-on, as long as the code is
+  ///   valid
+  record IssueClaim(
+      RequestHeader header,
+      String username,
+      @Secret String code,
+      @Since(Command.VERSION_1_6) @Secret Optional<String> email)
       implements ImportAdmin {
+    /// The maximum length of an e-mail address (RFC 5321).
+    public static final int EMAIL_CHARACTERS_MAX = 254;
+
     private static final int CODE_CHARACTERS_MIN = 22;
     private static final int CODE_CHARACTERS_MAX = 64;
 
     public IssueClaim {
       username = Rules.account("username", username);
       TextRules.checkSecret("code", code, CODE_CHARACTERS_MIN, CODE_CHARACTERS_MAX);
+      email.ifPresent(address -> TextRules.checkSecret("email", address, 1, EMAIL_CHARACTERS_MAX));
     }
   }
 }

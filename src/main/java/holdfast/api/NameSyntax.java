@@ -119,4 +119,21 @@ public final class NameSyntax {
     }
     return folded == null ? text : folded.toString();
   }
+
+  /// Returns the form in which e-mail addresses are compared. Only ASCII letters lose their case:
+  /// Unicode's rules would turn the Kelvin sign into a `k`, and so match another user's address.
+  public static String foldEmail(String address) {
+    StringBuilder folded = new StringBuilder();
+    address.chars().forEach(c -> folded.append((char) (c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c)));
+    return folded.toString();
+  }
+
+  /// Returns the error message for a user who signs up under the name `username`. The user of an
+  /// unclaimed account must not be sent away from its history.
+  public static String whyTaken(String username, boolean awaitsClaim) {
+    return awaitsClaim
+        ? username
+            + " is an imported account that waits for its user. If it is yours, open the personal link that you were sent, or ask the operator for one"
+        : username + " is taken; choose another name";
+  }
 }

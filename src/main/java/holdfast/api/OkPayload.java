@@ -230,7 +230,8 @@ public sealed interface OkPayload {
   /// The number of unread messages, and the number of conversations that have unread messages.
   record Unread(long messages, long conversations) {}
 
-  record Existence(boolean exists) implements OkPayload {}
+  record Existence(boolean exists, @JsonInclude(NON_DEFAULT) boolean unclaimed)
+      implements OkPayload {}
 
   /// The response to INVITATION: the room of an invite code, and the account that created the code.
   /// If an operator created it, `by` is absent, and `room` may be absent too.
@@ -321,6 +322,7 @@ public sealed interface OkPayload {
   /// @param guest whether the account has no password, and is deleted when its user leaves
   /// @param disabled whether the account cannot sign in
   /// @param kind see `AccountKind.mark`
+  /// @param pending see `Account.isPending`
   record User(
       String username,
       boolean online,
@@ -329,7 +331,8 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean guest,
       Optional<String> name,
       @JsonInclude(NON_DEFAULT) boolean disabled,
-      Optional<AccountKind> kind) {
+      Optional<AccountKind> kind,
+      @JsonInclude(NON_DEFAULT) boolean pending) {
     /// Creates the entry of an ordinary account that is not disabled.
     public User(
         String username,
@@ -338,7 +341,7 @@ public sealed interface OkPayload {
         boolean blocked,
         boolean guest,
         Optional<String> name) {
-      this(username, online, lastSeen, blocked, guest, name, false, Optional.empty());
+      this(username, online, lastSeen, blocked, guest, name, false, Optional.empty(), false);
     }
   }
 
@@ -524,8 +527,8 @@ public sealed interface OkPayload {
   /// The response to UNREACHED: the accounts that are mentioned in a message but cannot read it.
   record Unreached(List<UnreachedAccount> accounts) implements OkPayload {}
 
-  /// A mentioned account that cannot read the message. `reason` is `not_member`, `disabled` or
-  /// `deleted`.
+  /// A mentioned account that cannot read the message. `reason` is `not_member`, `disabled`,
+  /// `deleted` or `pending`.
   record UnreachedAccount(String username, String reason) {}
 
   /// A page of a thread.

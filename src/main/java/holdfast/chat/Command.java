@@ -1008,9 +1008,16 @@ public sealed interface Command {
 
   /// Issues a claim link for an imported account whose user has not chosen a password yet. The
   /// link's code becomes the account's one-time password (see `Account.claimHash`).
+  ///
+  /// @param address the keyed digest of an e-mail address that may claim the account, too. If it is
+  ///   empty, an address that is still valid stays
   @Since(VERSION_1_1)
   record IssueClaim(
-      long time, RequestKey request, @JsonProperty("whom") @Id long account, String passwordHash)
+      long time,
+      RequestKey request,
+      @JsonProperty("whom") @Id long account,
+      String passwordHash,
+      @Since(VERSION_1_6) Optional<String> address)
       implements ImportWrite {}
 
   /// Encodes and decodes clients' writes in the log. The storage layer does not know the format of

@@ -344,13 +344,19 @@ final class ImportRules {
     }
   }
 
-  /// Sets a claim code as the account's one-time password, replacing any earlier code.
+  /// Sets a claim code as the account's one-time password, replacing any earlier code. An address
+  /// that has expired or was revoked is not renewed.
   private Outcome issueClaim(ChatChange change, Command.IssueClaim command) {
-    if (state.account(command.account()).filter(Account::isUnclaimed).isEmpty()) {
+    Optional<Account> account = state.account(command.account()).filter(Account::isUnclaimed);
+    if (account.isEmpty()) {
       return change.reject(
           RejectionCode.FORBIDDEN, "that account was not imported, or has already been claimed");
     }
-    state.resetPassword(command.account(), command.passwordHash(), change.time());
+    Optional<String> valid =
+        account.filter(old -> !old.isResetExpired(change.time())).flatMap(Account::claimAddress);
+    String hash =
+        Account.withClaimAddress(command.passwordHash(), command.address().or(() -> valid));
+    state.resetPassword(command.account(), hash, change.time());
     return change.done();
   }
 

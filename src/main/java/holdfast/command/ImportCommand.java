@@ -183,7 +183,7 @@ final class ImportCommand extends ConfiguredCommand {
     printTable(importer.counts(), result.counts());
     if (Files.exists(importer.links())) {
       printLine(
-          "Send each user their own link from %s, which also has their e-mail addresses. Each link works once and is valid for %d days"
+          "Send each user their own link from %s, which also has their e-mail addresses. Each link works once and is valid for %d days. With single sign-on, a user needs no link if the provider has verified the same address"
               .formatted(importer.links(), ChatLimits.CLAIM_DAYS));
     }
     if (!result.differing().isEmpty()) {

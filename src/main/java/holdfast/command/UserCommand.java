@@ -111,7 +111,9 @@ final class UserCommand extends ConfiguredCommand {
               ROW,
               account.username(),
               HumanUnits.utc(account.created()),
-              account.online() ? "online" : HumanUnits.utc(account.lastSeen()),
+              account.online()
+                  ? "online"
+                  : account.unclaimed() ? "never" : HumanUnits.utc(account.lastSeen()),
               signIn(account),
               (account.kind().equals(AccountKind.EXTERNAL.mark()) ? "external, " : "")
                   + botMark(account)
@@ -153,7 +155,7 @@ final class UserCommand extends ConfiguredCommand {
       return "administrator" + suspension;
     }
     if (account.unclaimed()) {
-      return "imported, not claimed yet";
+      return "imported, has not signed in yet";
     }
     if (account.guest()) {
       return "guest";

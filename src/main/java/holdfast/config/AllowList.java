@@ -25,9 +25,7 @@ public record AllowList(List<Rule> rules) {
     private boolean matches(Map<String, Object> claims) {
       Object found = claims.get(claim);
       if (claim.equals("email")) {
-        // Many providers let users enter any email address, so accept only an address that the
-        // provider has verified.
-        return matchesAddress(found) && String.valueOf(claims.get("email_verified")).equals("true");
+        return matchesAddress(found) && isEmailVerified(claims);
       }
       return found instanceof List<?> values
           ? values.contains(value)
@@ -50,6 +48,12 @@ public record AllowList(List<Rule> rules) {
           ? Optional.of("email_verified=true")
           : Optional.empty();
     }
+  }
+
+  /// Returns whether the provider has verified the claim `email`. Many providers let users enter
+  /// any address.
+  public static boolean isEmailVerified(Map<String, Object> claims) {
+    return String.valueOf(claims.get("email_verified")).equals("true");
   }
 
   /// Parses `any`, or comma-separated `CLAIM=VALUE` pairs. Returns empty if the text is invalid.

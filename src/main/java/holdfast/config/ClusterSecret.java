@@ -58,6 +58,8 @@ public final class ClusterSecret {
     TOKENS("tokens", 32),
     /// Hashes the IP addresses from which users sign in.
     ADDRESSES("addresses", 32),
+    /// Hashes the e-mail addresses that claim imported accounts.
+    CLAIMS("claims", 32),
     /// Derives the invite code that `open` prints.
     INVITATIONS("invitations", 32),
     /// Encrypts the private key of the public certificate.

@@ -30,15 +30,16 @@ record AccountCommands(
             return;
           }
           OkPayload.User user = response.users().getFirst();
-          String seen =
-              user.lastSeen() == 0 ? "" : "; last seen " + ui.dates().dayAndTime(user.lastSeen());
+          String seen = TextTable.seen(user, ui.dates()::dayAndTime);
           String rooms = String.join(", ", conversations.roomsOf(user.username()));
           ui.info(
               "@"
                   + user.username()
                   + TextTable.mark(user.kind())
                   + user.name().map(real -> " (" + real + ")").orElse("")
-                  + (user.online() ? " is online" : " is offline" + seen)
+                  + (user.online()
+                      ? " is online"
+                      : " is offline" + (seen.isEmpty() ? "" : "; " + seen))
                   + (user.guest() ? ", as a guest" : "")
                   + "."
                   + (rooms.isEmpty() ? "" : " In " + rooms + "."));

@@ -260,10 +260,13 @@ final class LoginDialog {
 
   /// Asks whether an account exists. Returns empty if no server answers.
   private Optional<Boolean> exists(String account) {
+    return lookUp(account).map(OkPayload.Existence::exists);
+  }
+
+  private Optional<OkPayload.Existence> lookUp(String account) {
     try {
       return Optional.of(
-          call(header -> new ClientRequest.Exists(header, account), OkPayload.Existence.class)
-              .exists());
+          call(header -> new ClientRequest.Exists(header, account), OkPayload.Existence.class));
     } catch (ChatException e) {
       return Optional.empty();
     }
@@ -369,12 +372,13 @@ final class LoginDialog {
     String typed = given;
     while (true) {
       Optional<String> account = account(typed);
-      boolean taken = account.flatMap(this::exists).orElse(false);
-      if (account.isPresent() && !taken) {
+      Optional<OkPayload.Existence> taken =
+          account.flatMap(this::lookUp).filter(OkPayload.Existence::exists);
+      if (account.isPresent() && taken.isEmpty()) {
         return account;
       }
-      if (taken) {
-        output.error(account.get() + " is taken; choose another name.");
+      if (taken.isPresent()) {
+        output.error(NameSyntax.whyTaken(account.orElseThrow(), taken.get().unclaimed()) + ".");
       } else {
         output.info(NAME_RULE);
       }

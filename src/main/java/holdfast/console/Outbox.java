@@ -313,10 +313,13 @@ final class Outbox {
 
   private static String unreached(String conversation, OkPayload.UnreachedAccount account) {
     String who = account.username();
-    return account.reason().equals("not_member")
-        ? "%s is not in %s and was not notified. A moderator can invite them there: /invite %s"
-            .formatted(who, conversation, who)
-        : "%s was not notified: the account is %s.".formatted(who, account.reason());
+    return switch (account.reason()) {
+      case "not_member" ->
+          "%s is not in %s and was not notified. A moderator can invite them there: /invite %s"
+              .formatted(who, conversation, who);
+      case "pending" -> who + " has not signed in yet, and cannot read this until then.";
+      default -> "%s was not notified: the account is %s.".formatted(who, account.reason());
+    };
   }
 
   /// Records the `since` of the messages that were written without a server, for a retry after a

@@ -19,14 +19,21 @@ public final class TextTable {
   public static List<String> users(OkPayload.Users users, LongFunction<String> time) {
     List<List<String>> rows = new ArrayList<>();
     for (OkPayload.User user : users.users()) {
-      String seen = user.lastSeen() == 0 ? "" : "last seen " + time.apply(user.lastSeen());
       rows.add(
           List.of(
               "@" + user.username(),
-              user.online() ? "online" : seen,
+              user.online() ? "online" : seen(user, time),
               user.guest() ? "guest" : (user.name().orElse("") + mark(user.kind())).strip()));
     }
     return listed(rows, "No account found.");
+  }
+
+  /// Returns when a user was last seen, or an empty string if that is unknown.
+  static String seen(OkPayload.User user, LongFunction<String> time) {
+    if (user.pending()) {
+      return "has not signed in yet";
+    }
+    return user.lastSeen() == 0 ? "" : "last seen " + time.apply(user.lastSeen());
   }
 
   /// Returns the text that follows the name of an account that is not ordinary.

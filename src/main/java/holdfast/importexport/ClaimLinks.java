@@ -9,6 +9,8 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Issues the links with which imported users take over their accounts.
@@ -26,7 +28,7 @@ public final class ClaimLinks {
   /// Issues and returns a claim link. Any earlier link for the account becomes invalid.
   public String issue(String username) throws IOException, InterruptedException {
     String link = newLink(username);
-    activate(username, link);
+    activate(username, link, Optional.empty());
     return link;
   }
 
@@ -34,7 +36,9 @@ public final class ClaimLinks {
   /// written before the links are activated, so that a crash cannot lose a valid link.
   ///
   /// @param emails the users' e-mail addresses or empty strings, by username
-  void issueAll(Map<String, String> emails, Path file) throws IOException, InterruptedException {
+  /// @param claiming those of the addresses that may claim their accounts
+  void issueAll(Map<String, String> emails, Set<String> claiming, Path file)
+      throws IOException, InterruptedException {
     Map<String, List<String>> rows = new TreeMap<>();
     for (TableFile.Line line : TableFile.parse(file, TableFile.text(file), '\t')) {
       rows.put(line.cell(0), line.cells());
@@ -43,7 +47,10 @@ public final class ClaimLinks {
         (username, email) -> rows.put(username, List.of(username, newLink(username), email)));
     TableFile.write(file, "", rows.values());
     for (String username : emails.keySet()) {
-      activate(username, rows.get(username).get(1));
+      activate(
+          username,
+          rows.get(username).get(1),
+          Optional.of(emails.get(username)).filter(claiming::contains));
     }
   }
 
@@ -53,8 +60,10 @@ public final class ClaimLinks {
     return webUrl + "/#/claim/" + username + "/" + HexFormat.of().formatHex(code);
   }
 
-  private void activate(String username, String link) throws IOException, InterruptedException {
+  private void activate(String username, String link, Optional<String> email)
+      throws IOException, InterruptedException {
     cluster.write(
-        new ImportAdmin.IssueClaim(PLAIN, username, link.substring(link.lastIndexOf('/') + 1)));
+        new ImportAdmin.IssueClaim(
+            PLAIN, username, link.substring(link.lastIndexOf('/') + 1), email));
   }
 }

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Maps each person and channel of an export to an account or a conversation. Accounts and
 /// conversations created by an earlier run keep their names. All other names come from the
@@ -481,6 +482,24 @@ final class ImportPlan {
         .distinct()
         .sorted()
         .toList();
+  }
+
+  /// Returns the e-mail addresses that belong to exactly one enabled account. The servers cannot
+  /// decide that alone: once all but one of the accounts are claimed, a shared address looks
+  /// unique.
+  Set<String> claimingEmails() {
+    Map<String, Set<String>> users = new HashMap<>();
+    accounts.forEach((key, account) -> {
+      if (!account.disabled() && workspace.emails.containsKey(key)) {
+        users
+            .computeIfAbsent(NameSyntax.foldEmail(workspace.emails.get(key)), _ -> new HashSet<>())
+            .add(account.username());
+      }
+    });
+    return workspace.emails.values().stream()
+        .filter(email -> email.contains("@"))
+        .filter(email -> users.getOrDefault(NameSyntax.foldEmail(email), Set.of()).size() == 1)
+        .collect(Collectors.toSet());
   }
 
   String username(String person) {

@@ -456,7 +456,7 @@ public final class Importer implements Closeable {
       }
     }
     if (!unclaimed.isEmpty()) {
-      new ClaimLinks(cluster).issueAll(unclaimed, links());
+      new ClaimLinks(cluster).issueAll(unclaimed, plan.claimingEmails(), links());
     }
     return new Result(
         counts(

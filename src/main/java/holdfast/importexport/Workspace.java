@@ -48,7 +48,6 @@ final class Workspace implements Closeable {
   private static final int PAGE_BYTES_MAX = 1 << 20;
 
   private static final int BOT_NAME_CHARACTERS_MAX = 24;
-  private static final int EMAIL_CHARACTERS_MAX = 254;
 
   /// How far the exporting system's clock may be ahead of this machine's clock.
   private static final long CLOCK_SKEW_MS_MAX = TimeUnit.HOURS.toMillis(1);
@@ -297,7 +296,7 @@ final class Workspace implements Closeable {
 
   void putEmail(String key, String email) throws ImportException {
     if (!email.isBlank()) {
-      emails.put(key, retainKey(Texts.line(email, EMAIL_CHARACTERS_MAX)));
+      emails.put(key, retainKey(Texts.line(email, ImportAdmin.IssueClaim.EMAIL_CHARACTERS_MAX)));
     }
   }
 

@@ -22,6 +22,7 @@ import holdfast.quota.Quota;
 import holdfast.service.admin.AdminHandler;
 import holdfast.service.files.FileService;
 import holdfast.service.login.AccountWrites;
+import holdfast.service.login.ClaimAddresses;
 import holdfast.service.login.LoginHandler;
 import holdfast.service.login.LoginWrites;
 import holdfast.service.login.SsoHandler;
@@ -75,6 +76,7 @@ final class RequestDispatcher implements ChatService {
       Node node,
       Clients clients,
       LoginHandler loginHandler,
+      ClaimAddresses claims,
       WriteHandler writeHandler,
       AdminHandler admin,
       FileService files,
@@ -96,7 +98,8 @@ final class RequestDispatcher implements ChatService {
     this.writeHandler = writeHandler;
     this.loginWrites = new LoginWrites(node, clients, loginHandler, writeHandler);
     this.sso =
-        new SsoHandler(info.provider(), info.clusterName(), node, loginHandler, writeHandler);
+        new SsoHandler(
+            info.provider(), info.clusterName(), node, loginHandler, claims, writeHandler);
     this.accountWrites = new AccountWrites(node, clients, loginHandler, writeHandler, webPush);
     this.webhookPosts = new WebhookPosts(node, clients, writeHandler, audiences);
   }

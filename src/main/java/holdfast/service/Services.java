@@ -14,6 +14,7 @@ import holdfast.service.admin.AdminHandler;
 import holdfast.service.admin.CertificateOrders;
 import holdfast.service.backup.ScheduledBackups;
 import holdfast.service.files.FileService;
+import holdfast.service.login.ClaimAddresses;
 import holdfast.service.login.KnownAddresses;
 import holdfast.service.login.LoginHandler;
 import holdfast.service.login.PasswordHasher;
@@ -107,6 +108,8 @@ public final class Services {
             known,
             () -> keys.keys(ClusterSecret.Use.TOKENS),
             config.tokenLifetime());
+    ClaimAddresses claims =
+        new ClaimAddresses(() -> keys.keys(ClusterSecret.Use.CLAIMS), node.reads());
     WriteHandler writes = new WriteHandler(node, clients, logins::token);
     admin =
         new AdminHandler(
@@ -116,6 +119,7 @@ public final class Services {
             files,
             writes,
             hasher,
+            claims,
             keys::forOperators,
             certificates,
             config.missingSecret());
@@ -132,7 +136,8 @@ public final class Services {
     isSsoRequired = node.views()::isSsoRequired;
     ServerInfo info =
         new ServerInfo(config.clusterName(), config.web().url(), provider, node, status);
-    dispatcher = new RequestDispatcher(info, node, clients, logins, writes, admin, files, webPush);
+    dispatcher =
+        new RequestDispatcher(info, node, clients, logins, claims, writes, admin, files, webPush);
   }
 
   /// Returns the entry point for the requests of all protocols.

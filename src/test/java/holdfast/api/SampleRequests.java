@@ -45,6 +45,9 @@ public final class SampleRequests {
             RequestHeader.PLAIN, Optional.of("mute"), Optional.of("theme")));
     requests.add(
         new UserAdmin.ExportAccount(RequestHeader.PLAIN, "bob", none(), Optional.of("mute")));
+    requests.add(
+        new ImportAdmin.IssueClaim(
+            RequestHeader.PLAIN, "bob", "c".repeat(22), Optional.of("bob@example.org")));
     for (RequestHeader header : List.of(RequestHeader.PLAIN, FULL)) {
       String cursor = EventCursor.text(CLUSTER, 17, 3);
       requests.addAll(
@@ -321,7 +324,7 @@ public final class SampleRequests {
         new ImportAdmin.ImportMembers(header, 2, List.of("bob"), true),
         new ImportAdmin.ImportTally(header, 2, 1, 9),
         new ImportAdmin.EndImport(header, 2, List.of(1L), true),
-        new ImportAdmin.IssueClaim(header, "bob", "c".repeat(32)),
+        new ImportAdmin.IssueClaim(header, "bob", "c".repeat(32), none()),
         new ServerAdmin.AcceptDatabase(header, new ServerId(2)),
         new ServerAdmin.ReadSlice(header, "message", Optional.of("-5"), Optional.of(0L), 12));
   }

@@ -230,7 +230,7 @@ class ConsoleTest {
         return true;
       }
       if (request instanceof ClientRequest.Exists) {
-        peer.ok(request, new OkPayload.Existence(false));
+        peer.ok(request, new OkPayload.Existence(false, false));
         return true;
       }
       return false;
@@ -251,7 +251,8 @@ class ConsoleTest {
   private void onlyExisting(String... names) {
     server.script((peer, request) -> {
       if (request instanceof ClientRequest.Exists exists) {
-        peer.ok(request, new OkPayload.Existence(List.of(names).contains(exists.username())));
+        peer.ok(
+            request, new OkPayload.Existence(List.of(names).contains(exists.username()), false));
         return true;
       }
       return false;

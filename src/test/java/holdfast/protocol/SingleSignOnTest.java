@@ -351,6 +351,91 @@ final class SingleSignOnTest {
     }
   }
 
+  private static void importWithAddress(
+      RawClient operator, String name, String email, boolean external) throws IOException {
+    operator.ok(
+        "IMPORT_ACCOUNT",
+        "{'source':2,'item':%d,'username':'%s','external':%b}"
+            .formatted(Integer.toUnsignedLong(name.hashCode()), name, external));
+    operator.ok(
+        "ISSUE_CLAIM",
+        "{'username':'%s','code':'%s','email':'%s'}".formatted(name, "c".repeat(32), email));
+  }
+
+  private static Map<String, Object> verified(String email) {
+    Map<String, Object> claims = staff("newcomer");
+    claims.putAll(Map.of("name", "New Comer", "email", email, "email_verified", true));
+    return claims;
+  }
+
+  private static void assertClaimsNothing(Map<String, Object> claims) throws Exception {
+    assertRejected("NO_SUCH_USER", visit(claims) + ",'existing':true");
+  }
+
+  @Test
+  void verifiedAddressClaimsItsImportedAccountOnceAndAGuestStaysExternal() throws Exception {
+    try (RawClient operator = servers.operator(2)) {
+      importWithAddress(operator, "kim", "Kim@partner.org", /* external= */ true);
+      Map<String, Object> unverified = verified("kim@partner.org");
+      unverified.put("email_verified", false);
+      assertClaimsNothing(unverified);
+      unverified.remove("email_verified");
+      assertClaimsNothing(unverified);
+      assertClaimsNothing(verified("\u212Aim@partner.org"));
+      // UserInfo has verified another address than the ID token's.
+      unverified.remove("name");
+      Map<String, Object> other = Map.of("email", "other@partner.org", "email_verified", true);
+      assertRejected(
+          "NO_SUCH_USER", visit(unverified, other, Signature.VALID) + ",'existing':true");
+      Facts.assertMentions(
+          assertRejected("USERNAME_TAKEN", visit(staff("kim"))).path("message").asString(), "link");
+
+      // A new link leaves the address valid, which this provider reports only in UserInfo.
+      operator.ok("ISSUE_CLAIM", "{'username':'kim','code':'%s'}".formatted("d".repeat(32)));
+      Map<String, Object> claims = staff("newcomer");
+      claims.put("name", "Kim");
+      Map<String, Object> own = Map.of("email", "kim@Partner.org", "email_verified", true);
+      assertEquals("kim", finish(visit(claims, own, Signature.VALID) + ",'existing':true").name());
+      JsonNode account = operator.ok("ACCOUNTS", "{'pattern':'kim'}").path("accounts").get(0);
+      assertEquals("external", account.path("kind").asString());
+      assertTrue(account.path("sso").asBoolean());
+      assertClaimsNothing(verified("kim@partner.org"));
+      assertRejected(
+          "BAD_CREDENTIALS",
+          visit(staff("late"))
+              + ",'link':true,'username':'kim','password':'%s'".formatted("d".repeat(32)));
+    }
+  }
+
+  @Test
+  void addressClaimsNoAccountThatIsSharedDisabledClaimedOrExpired() throws Exception {
+    try (RawClient operator = servers.operator(2);
+        RawClient browser = servers.client(2)) {
+      String renew = "{'username':'%s','code':'" + "d".repeat(32) + "'}";
+      importWithAddress(operator, "twin1", "twins@partner.org", false);
+      importWithAddress(operator, "twin2", "twins@partner.org", false);
+      assertClaimsNothing(verified("twins@partner.org"));
+
+      importWithAddress(operator, "paused", "paused@partner.org", false);
+      operator.ok("DISABLE_ACCOUNT", "{'username':'paused'}");
+      assertClaimsNothing(verified("paused@partner.org"));
+      operator.ok("ENABLE_ACCOUNT", "{'username':'paused'}");
+      assertClaimsNothing(verified("paused@partner.org"));
+      operator.ok("ISSUE_CLAIM", renew.formatted("paused"));
+      assertClaimsNothing(verified("paused@partner.org"));
+
+      importWithAddress(operator, "quick", "quick@partner.org", false);
+      browser.ok(
+          "SET_PASSWORD",
+          "{'username':'quick','old':'%s','new':'one that lasts'}".formatted("c".repeat(32)));
+      assertClaimsNothing(verified("quick@partner.org"));
+
+      importWithAddress(operator, "slow", "slow@partner.org", false);
+    }
+    advance(Duration.ofDays(31));
+    assertClaimsNothing(verified("slow@partner.org"));
+  }
+
   @Test
   void aDisabledAccountStaysLockedOut() throws Exception {
     Map<String, Object> claims = staff("leaver");

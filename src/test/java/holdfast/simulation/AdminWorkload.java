@@ -167,7 +167,13 @@ final class AdminWorkload {
               case 0 ->
                   new Command.ImportAccount(
                       time, key, SOURCE, next, name, "", "", false, false, Optional.empty());
-              case 1 -> new Command.IssueClaim(time, key, other, Account.claimHash(name));
+              case 1 ->
+                  new Command.IssueClaim(
+                      time,
+                      key,
+                      other,
+                      Account.claimHash(name),
+                      Optional.of("a" + other).filter(_ -> next % 2 == 0));
               case 2 -> new Command.ImportDirect(time, key, SOURCE, next, direct);
               default ->
                   new Command.ImportRoom(

@@ -126,6 +126,7 @@ final class RandomWrites {
       IMPORT_MEMBERS {'item':$era1$n,'usernames':['$user']}
       END_IMPORT {'item':$era1$n,'abandon':$rarely}
       ISSUE_CLAIM {'username':'imported$era$n','code':'$secret'}
+      ISSUE_CLAIM {'username':'imported$era$n','code':'$secret','email':'imported$n@example.org'}
       """;
 
   /// The import requests that do not write to the log.

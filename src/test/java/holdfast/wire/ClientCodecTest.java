@@ -243,7 +243,7 @@ class ClientCodecTest {
                     Optional.empty(),
                     none())),
             false),
-        new OkPayload.Existence(true),
+        new OkPayload.Existence(true, false),
         new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.of(3)),
         new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.empty()),
         new OkPayload.Preferences(Map.of("mute.@bob", "yes"), Optional.empty()),

@@ -302,7 +302,7 @@ public class CommandCodecTest {
             false),
         new Command.ImportMember(TIME, BY_OPERATOR, ConversationId.room(9), 3, true),
         new Command.EndImport(TIME, BY_OPERATOR, 2, List.of(1L), false),
-        new Command.IssueClaim(TIME, BY_OPERATOR, 3, "?1-2"),
+        new Command.IssueClaim(TIME, BY_OPERATOR, 3, "?1-2", Optional.empty()),
         new Command.SetRegistration(TIME, BY_OPERATOR, Registration.INVITE),
         new Command.SetInviteCode(TIME, BY_OPERATOR, new Digest(7, -8), 0, 1_000, 365),
         new Command.SetInviteCode(TIME, BY_ALICE, new Digest(7, -8), LARGE_ID, 0, 1),

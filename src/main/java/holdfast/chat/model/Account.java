@@ -51,6 +51,11 @@ public record Account(
   /// prefix of every `claimHash`.
   public static final String UNCLAIMED = "?";
 
+  /// In an unclaimed account's password hash, separates the `claimHash` from the digest of the
+  /// e-mail address that may claim the account, too. The address is part of that credential, so it
+  /// expires, is revoked and is replaced together with the link.
+  public static final char CLAIM_ADDRESS_SEPARATOR = '@';
+
   /// The value of `reset` that marks a one-time password as revoked. It is a time so far in the
   /// past that the password counts as expired.
   public static final long RESET_REVOKED = 1;
@@ -158,6 +163,35 @@ public record Account(
   public static String claimHash(String code) {
     Digest digest = Digest.of(Digest.bytesOf("claim"), Digest.bytesOf(code));
     return UNCLAIMED + Long.toHexString(digest.high()) + "-" + Long.toHexString(digest.low());
+  }
+
+  /// Returns whether `code` is the code of the account's claim link, which may have expired.
+  public boolean hasClaimCode(String code) {
+    return passwordHash.equals(withClaimAddress(claimHash(code), claimAddress()));
+  }
+
+  /// Returns the digest of the address that was issued with the claim link, which may have expired.
+  public Optional<String> claimAddress() {
+    int separator = passwordHash.indexOf(CLAIM_ADDRESS_SEPARATOR);
+    return isUnclaimed() && separator >= 0
+        ? Optional.of(passwordHash.substring(separator + 1))
+        : Optional.empty();
+  }
+
+  /// Returns the password hash of an account that a link or an address can claim.
+  public static String withClaimAddress(String claimHash, Optional<String> address) {
+    return address.map(digest -> claimHash + CLAIM_ADDRESS_SEPARATOR + digest).orElse(claimHash);
+  }
+
+  /// Returns whether the account was imported or created for a user who has not signed in yet. Its
+  /// `lastSeen` is then only the time of its creation.
+  public boolean isPending() {
+    return isUnclaimed() || (isReset() && lastSeen == created);
+  }
+
+  /// Returns whether the account was imported, and waits for its user.
+  public boolean awaitsClaim() {
+    return isUnclaimed() && !isDisabled();
   }
 
   /// Returns the name to give this guest account when it is deleted: the username plus a unique

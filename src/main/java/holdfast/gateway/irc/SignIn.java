@@ -248,7 +248,7 @@ final class SignIn {
       return;
     } catch (RejectedException e) {
       if (e.code() == ErrorCode.USERNAME_TAKEN) {
-        reply.fail("REGISTER", "ACCOUNT_EXISTS", name, "An account with this name already exists");
+        reply.fail("REGISTER", "ACCOUNT_EXISTS", name, e.getMessage());
       } else {
         reply.fail("REGISTER", "TEMPORARILY_UNAVAILABLE", name, e.getMessage());
       }

@@ -18,6 +18,8 @@ final class UserCommands {
   /// The away message of an account that is not connected.
   private static final String OFFLINE = "is not connected, and will get messages later";
 
+  private static final String PENDING = "has not signed in yet, and will get messages later";
+
   private static final OkPayload.Users NO_USERS = new OkPayload.Users(List.of(), false);
 
   /// The WHOX fields in the order in which they appear in the reply.
@@ -182,7 +184,9 @@ final class UserCommands {
   }
 
   private void reportIfAway(OkPayload.User user) {
-    (user.online() ? profiles.of(user.username()).away() : Optional.of(OFFLINE))
+    (user.online()
+            ? profiles.of(user.username()).away()
+            : Optional.of(user.pending() ? PENDING : OFFLINE))
         .ifPresent(why -> reply.numeric(Numeric.AWAY, user.username(), why));
   }
 

@@ -18,6 +18,7 @@ import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
 import holdfast.replication.log.ServerId;
 import holdfast.service.files.FileService;
+import holdfast.service.login.ClaimAddresses;
 import holdfast.service.login.PasswordHasher;
 import holdfast.service.request.AuditLog;
 import holdfast.service.request.NameResolver;
@@ -94,6 +95,7 @@ public final class AdminHandler {
       FileService files,
       WriteHandler writes,
       PasswordHasher hasher,
+      ClaimAddresses claims,
       Supplier<List<OperatorKey>> keys,
       Optional<CertificateOrders> certificates,
       Optional<Path> missingSecret) {
@@ -113,7 +115,8 @@ public final class AdminHandler {
     this.deletions = new DeletionRequests(writes, consistency, store.reads());
     this.storage =
         new FileRequests(consistency, store.reads(), clients.names(), files.limitBytes());
-    this.imports = new ImportRequests(replicaExecutor, consistency, store.reads(), files, views);
+    this.imports =
+        new ImportRequests(replicaExecutor, consistency, store.reads(), files, views, claims);
     this.retention = new RetentionRequests(consistency, store.reads(), views);
     this.users = new UserRequests(consistency, store.reads(), clients.names(), clients.presence());
     this.writes = writes;

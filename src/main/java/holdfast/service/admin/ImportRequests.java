@@ -27,6 +27,7 @@ import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
 import holdfast.node.status.ClusterViews;
 import holdfast.service.files.FileService;
+import holdfast.service.login.ClaimAddresses;
 import holdfast.service.write.WriteFuture;
 import holdfast.session.ClientConnection;
 import holdfast.storage.Reads;
@@ -66,6 +67,7 @@ final class ImportRequests {
   private final Reads reads;
   private final FileService files;
   private final ClusterViews views;
+  private final ClaimAddresses claims;
   private final AtomicLong nonces = new AtomicLong(new SecureRandom().nextLong());
 
   ImportRequests(
@@ -73,7 +75,9 @@ final class ImportRequests {
       ReadConsistency consistency,
       Reads reads,
       FileService files,
-      ClusterViews views) {
+      ClusterViews views,
+      ClaimAddresses claims) {
+    this.claims = claims;
     this.replicaExecutor = replicaExecutor;
     this.consistency = consistency;
     this.views = views;
@@ -131,7 +135,7 @@ final class ImportRequests {
   private static OkPayload.ImportItem describe(ImportReads rows, ImportItem item) {
     if (item.conversation().isEmpty()) {
       Account account = rows.rows().account(item.account()).orElseThrow();
-      boolean needsClaim = account.isUnclaimed() && !account.isReset() && !account.isDisabled();
+      boolean needsClaim = account.awaitsClaim() && !account.isReset();
       return new OkPayload.ImportItem(
           item.source(), item.id(), account.username(), 0, 0, 0, false, needsClaim, 0);
     }
@@ -268,8 +272,12 @@ final class ImportRequests {
 
   private Command.Write command(ImportAdmin.IssueClaim request)
       throws RequestRejectedException, InterruptedException {
+    // During the upgrade to command version 6, the link is issued without the address.
+    int version = reads.run(view -> view.ownership().commandVersion());
+    Optional<String> address =
+        request.email().filter(_ -> version >= Command.VERSION_1_6).map(claims::digest);
     return new Command.IssueClaim(
-        UNSTAMPED, key(), account(request.username()), Account.claimHash(request.code()));
+        UNSTAMPED, key(), account(request.username()), Account.claimHash(request.code()), address);
   }
 
   /// A conversation, and the seq of its last message on this server.

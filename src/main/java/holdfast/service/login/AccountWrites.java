@@ -4,6 +4,7 @@ import static holdfast.service.write.WriteHandler.UNSTAMPED;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.ChatMachine;
@@ -351,8 +352,9 @@ public final class AccountWrites {
     writeHandler.respondWithOutcome(responder, register, 0, done, true, OptionalInt.empty());
   }
 
-  private static RequestRejectedException taken(String username) {
+  private RequestRejectedException taken(String username) {
+    boolean awaitsClaim = reads.accountNamed(username).filter(Account::awaitsClaim).isPresent();
     return new RequestRejectedException(
-        ErrorCode.USERNAME_TAKEN, "%s is taken; choose another name".formatted(username));
+        ErrorCode.USERNAME_TAKEN, NameSyntax.whyTaken(username, awaitsClaim));
   }
 }

@@ -2,6 +2,7 @@ package holdfast.service.login;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.NameSyntax;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
@@ -90,7 +91,7 @@ public final class LoginWrites {
       boolean isWaiting = holder.isPresent() && awaitOfflineGuest(holder.get());
       if (holder.isPresent() && !isWaiting) {
         throw new RequestRejectedException(
-            ErrorCode.USERNAME_TAKEN, username + " is taken; choose another name");
+            ErrorCode.USERNAME_TAKEN, NameSyntax.whyTaken(username, holder.get().awaitsClaim()));
       }
       limits.onGuest(connection.origin());
       switch (submit(connection, request, username)) {

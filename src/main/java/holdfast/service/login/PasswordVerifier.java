@@ -66,7 +66,7 @@ public final class PasswordVerifier {
   private boolean isClaimCode(String password, Account account, String origin)
       throws RequestRejectedException, InterruptedException {
     hasher.verifyAgainstDummy(password, origin);
-    return Account.claimHash(password).equals(account.passwordHash());
+    return account.hasClaimCode(password);
   }
 
   /// Simulates a password check for a name that does not exist. It takes as long as a real check

@@ -24,6 +24,9 @@ import holdfast.session.Login;
 import holdfast.session.RequestGate;
 import holdfast.storage.Reads;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Handles single sign-on: finds, creates or links the account of a user whom the provider has
 /// authenticated, and issues an ordinary token. Thread-safe; blocks the calling virtual thread.
@@ -31,12 +34,15 @@ import java.util.Optional;
 /// An authorization code can be redeemed only once, so these requests cannot be retried. After a
 /// lost response, the client starts over, and finds the account if it was created or linked.
 public final class SsoHandler {
+  private static final Logger log = LoggerFactory.getLogger(SsoHandler.class);
+
   /// The name of an app password's session in SESSIONS.
   private static final String APP_PASSWORD_CLIENT = "password for IRC and the console";
 
   private final Optional<OidcProvider> provider;
   private final String clusterName;
   private final LoginHandler logins;
+  private final ClaimAddresses claims;
   private final WriteHandler writeHandler;
   private final Reads reads;
   private final ReadConsistency consistency;
@@ -48,10 +54,12 @@ public final class SsoHandler {
       String clusterName,
       Node node,
       LoginHandler logins,
+      ClaimAddresses claims,
       WriteHandler writeHandler) {
     this.provider = provider;
     this.clusterName = clusterName;
     this.logins = logins;
+    this.claims = claims;
     this.writeHandler = writeHandler;
     this.reads = node.reads();
     this.consistency = node.consistency();
@@ -89,6 +97,9 @@ public final class SsoHandler {
         consistency.confirmed(
             () -> reads.run(view -> view.rows().accountOf(person.identity())),
             found -> found.map(Account::isDisabled).orElse(true));
+    if (known.isEmpty() && !request.link()) {
+      known = claim(connection, request, person);
+    }
     if (known.isEmpty() && (request.existing() || request.link())) {
       throw new RequestRejectedException(
           ErrorCode.NO_SUCH_USER, "no account is linked to this single sign-on yet");
@@ -141,6 +152,27 @@ public final class SsoHandler {
     submit(connection, new Command.SsoLink(UNSTAMPED, key, identity, account.passwordDigest()));
   }
 
+  /// Links the imported account that had the user's verified address, if there is one. The command
+  /// carries the digest of the credential that contains the address, so the state machine rejects
+  /// it if that has been used, replaced or revoked in the meantime.
+  private Optional<Account> claim(ClientConnection connection, ClientRequest request, Person person)
+      throws RequestRejectedException, InterruptedException {
+    Optional<Account> waiting =
+        person.email().flatMap(email -> claims.claimedBy(email, views.time()));
+    Supplier<Optional<Account>> linked =
+        () -> reads.run(view -> view.rows().accountOf(person.identity()));
+    if (waiting.isPresent()) {
+      try {
+        link(connection, request, waiting.get(), person.identity());
+        log.info("the imported account {} was claimed by its address", waiting.get().username());
+      } catch (RequestRejectedException e) {
+        // A concurrent sign-in by the same user may have claimed the account.
+        return Optional.of(linked.get().orElseThrow(() -> e));
+      }
+    }
+    return linked.get();
+  }
+
   private Account register(
       ClientConnection connection, ClientRequest.SsoToken request, Person person)
       throws RequestRejectedException, InterruptedException {
@@ -154,6 +186,10 @@ public final class SsoHandler {
                 new RequestRejectedException(
                     ErrorCode.USERNAME_TAKEN,
                     "this name cannot be used here; choose another name"));
+    if (reads.accountNamed(username).filter(Account::awaitsClaim).isPresent()) {
+      throw new RequestRejectedException(
+          ErrorCode.USERNAME_TAKEN, NameSyntax.whyTaken(username, true));
+    }
     String name = person.realName().flatMap(SsoHandler::realName).orElse("");
     RequestKey key = writeHandler.newKey(request, 0, Optional.of(username));
     try {

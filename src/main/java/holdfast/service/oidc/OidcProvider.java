@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -245,16 +246,29 @@ public final class OidcProvider implements Workers.Work {
       throws RequestRejectedException, ProviderException, InterruptedException {
     Map<String, Object> claims = new HashMap<>();
     boolean isAllowed = config.allow().admits(idClaims);
-    if (metadata.userinfo().isPresent() && !(isAllowed && idClaims.containsKey("name"))) {
-      HttpRequest.Builder get = HttpRequest.newBuilder(metadata.userinfo().get());
-      claims.putAll(http.send(get.header("Authorization", "Bearer " + accessToken)).json());
-      if (!idClaims.get("sub").equals(claims.get("sub"))) {
-        throw new ProviderException(
-            "the provider's UserInfo response and ID token have different subjects");
+    boolean isComplete = isAllowed && idClaims.containsKey("name");
+    boolean lacksEmail = !idClaims.containsKey("email");
+    if (metadata.userinfo().isPresent() && (!isComplete || lacksEmail)) {
+      try {
+        claims.putAll(userInfo(metadata.userinfo().get(), accessToken, idClaims.get("sub")));
+      } catch (ProviderException e) {
+        // A sign-in does not need the address, which only claims an imported account.
+        if (!isComplete) {
+          throw e;
+        }
       }
       isAllowed |= config.allow().admits(claims);
     }
+    Object email = claims.get("email");
     claims.putAll(idClaims);
+    // One source's `email_verified` says nothing about the other's address.
+    boolean isMixed =
+        idClaims.containsKey("email_verified")
+            ? lacksEmail
+            : !Objects.equals(email, claims.get("email"));
+    if (isMixed) {
+      claims.remove("email_verified");
+    }
     if (!isAllowed) {
       logRejection(
           "oidc.allow does not admit subject %s, who has %s; the provider sent the claims %s"
@@ -272,6 +286,18 @@ public final class OidcProvider implements Workers.Work {
                       ? ""
                       : " (claims that the provider did not send: %s)"
                           .formatted(String.join(", ", missing))));
+    }
+    return claims;
+  }
+
+  private Map<String, Object> userInfo(URI endpoint, String accessToken, Object subject)
+      throws ProviderException, InterruptedException {
+    HttpRequest.Builder get = HttpRequest.newBuilder(endpoint);
+    Map<String, Object> claims =
+        http.send(get.header("Authorization", "Bearer " + accessToken)).json();
+    if (!subject.equals(claims.get("sub"))) {
+      throw new ProviderException(
+          "the provider's UserInfo response and ID token have different subjects");
     }
     return claims;
   }

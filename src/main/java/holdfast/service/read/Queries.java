@@ -285,7 +285,7 @@ public final class Queries {
     }
     return conversation.isRoom() && reads.member(conversation.roomId(), account.id()).isEmpty()
         ? Optional.of("not_member")
-        : Optional.empty();
+        : Optional.of("pending").filter(_ -> account.isPending());
   }
 
   private OkPayload replies(ClientRequest.Replies request, Login login)
@@ -848,11 +848,10 @@ public final class Queries {
 
   /// Checks whether a name is taken. The name of a deleted account counts as taken.
   OkPayload.Existence exists(ClientRequest.Exists request, Login login) {
+    Optional<Account> found =
+        reads.accountNamed(request.username()).filter(account -> names.knows(account.id(), login));
     return new OkPayload.Existence(
-        reads
-            .accountNamed(request.username())
-            .filter(account -> names.knows(account.id(), login))
-            .isPresent());
+        found.isPresent(), found.filter(Account::awaitsClaim).isPresent());
   }
 
   private OkPayload users(ClientRequest.Users request, Login login) {
@@ -881,7 +880,8 @@ public final class Queries {
               account.isGuest(),
               Optional.ofNullable(profiles.get(account.username())).flatMap(ProfileRow::name),
               account.isDisabled(),
-              account.kind().mark()));
+              account.kind().mark(),
+              account.isPending()));
     }
     return new OkPayload.Users(users, page.more());
   }

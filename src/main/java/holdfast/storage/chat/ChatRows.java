@@ -205,6 +205,17 @@ public final class ChatRows {
         .filter(found -> found.identity().map(Identity::text).equals(Optional.of(identity.text())));
   }
 
+  /// Returns the accounts with this `Account.claimAddress`, through the index of that name.
+  public List<Account> accountsWithClaimAddress(String digest) {
+    return main.query(
+            "SELECT "
+                + ACCOUNT_COLUMNS
+                + " FROM account WHERE password_hash GLOB '[?]*@*'"
+                + " AND substr(password_hash, instr(password_hash, '@') + 1) = ?")
+        .set(1, digest)
+        .list(ChatRows::readAccount);
+  }
+
   public Optional<Room> room(long id) {
     return main.query("SELECT " + ROOM_COLUMNS + " FROM room WHERE id = ?")
         .with(id)

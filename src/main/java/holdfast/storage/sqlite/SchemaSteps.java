@@ -258,6 +258,9 @@ final class SchemaSteps {
               new Column("invite_code", "external_rooms", "TEXT", "''")),
           """
           CREATE INDEX external_account ON account(id) WHERE kind = 'EXTERNAL';
+          -- See Account.claimAddress.
+          CREATE INDEX claim_address ON account(substr(password_hash, instr(password_hash, '@') + 1))
+            WHERE password_hash GLOB '[?]*@*';
           CREATE INDEX account_by_responsible ON account(responsible) WHERE responsible <> 0;
           -- See NameState. id, part: those of the rename. A row has either an account or a room.
           CREATE TABLE former_name(id INTEGER NOT NULL, part INTEGER NOT NULL,

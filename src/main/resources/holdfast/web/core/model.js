@@ -68,7 +68,7 @@ export const INITIAL = {
   mentions: { items: [], more: false, isLoaded: false, error: null },
   /** @type {Record<string, boolean>} */
   presence: {},
-  /** @type {Record<string, number>} */
+  /** @type {Record<string, { last_seen: number, pending?: boolean }>} */
   lastSeen: {},
   // By username. `avatar` is a data URL.
   /** @type {Record<string, { name?: string, avatarId?: string, avatar?: string, kind?: string, isDeleted?: boolean }>} */

@@ -314,10 +314,10 @@ export class Sync {
 
 function withUser(state, { users: [user] }) {
   if (!user) return state;
-  const { username, online, last_seen: lastSeen } = user;
+  const { username, online, last_seen, pending } = user;
   return {
     ...state,
     presence: { ...state.presence, [username]: online },
-    lastSeen: { ...state.lastSeen, [username]: lastSeen },
+    lastSeen: { ...state.lastSeen, [username]: { last_seen, pending } },
   };
 }

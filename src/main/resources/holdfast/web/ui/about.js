@@ -13,7 +13,7 @@ import { Bans, Invite, Members } from './members.js';
 import { Panel } from './panel.js';
 import { useUser } from './person.js';
 import { TITLE_MAX } from './rooms.js';
-import { relativeTime } from './time.js';
+import { lastSeenText } from './time.js';
 import { Webhooks } from './webhooks.js';
 
 const TOPIC_MAX = 512; // Characters.
@@ -203,7 +203,7 @@ function AboutPerson({ name }) {
   const ignore = on => attempt(client.ignore(person, on));
   const block = on => attempt(client.block(person, on).then(reload));
   return html`
-    ${user && html`<p class="hint">${user.online ? 'Online now.' : `Last seen ${relativeTime(user.last_seen)}.`}</p>`}
+    ${user && html`<p class="hint">${user.online ? 'Online now.' : `${lastSeenText(user)}.`}</p>`}
     <${Mute} name=${name} />
     <section><${Switch} label="Ignore" hint="Hides messages from ${person}, including in rooms. They are not notified."
       checked=${ignored.includes(person)} change=${ignore} /></section>

@@ -10,7 +10,7 @@ import { searchAddress, togglePanel } from './address.js';
 import { Back } from './back.js';
 import { attempt } from './message.js';
 import { Avatar, count, Icon, IconButton, Name } from './parts.js';
-import { relativeTime } from './time.js';
+import { lastSeenText } from './time.js';
 import { titleOf } from './titles.js';
 
 const READERS_MAX = 30; // More names fit on no screen.
@@ -46,7 +46,7 @@ export function Head({ name, open, panel }) {
       : online
         ? 'Online'
         : lastSeen
-          ? `Last seen ${relativeTime(lastSeen)}`
+          ? lastSeenText(lastSeen)
           : '';
   const room = open?.room;
   const isListed = useChat(state => conversationOf(state, name) !== undefined);

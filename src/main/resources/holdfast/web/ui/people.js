@@ -8,7 +8,7 @@ import { closeDialog, toast } from './layers.js';
 import { Avatar, Icon, moreHint, Name } from './parts.js';
 import { TITLE_MAX } from './rooms.js';
 import { folded } from './folding.js';
-import { relativeTime } from './time.js';
+import { lastSeenText } from './time.js';
 import { withTypeAhead } from './typing.js';
 import { hasMouse } from './viewport.js';
 
@@ -204,13 +204,13 @@ export function People() {
     ${group && html`<p class="hint" role="status" data-unsaved=${group.length > 0}>${group.length > 0 ? `To ${group.join(', ')}` : 'Choose the people. You get a private room with them.'}</p>`}
     ${error && html`<p class="notice bad" role="alert">${errorMessage(error)}</p>`}
     <ul class="choose">
-      ${shown?.map(({ username, online, last_seen: lastSeen, guest, disabled }) => html`
+      ${shown?.map(({ username, online, last_seen, pending, guest, disabled }) => html`
         <li key=${username}>
           <button type="button" class="choice" aria-pressed=${group?.includes(username)} onClick=${() => choose(username)}>
             <${Avatar} name=${username} online=${online} small />
             <span class="choice-text"><b><${Name} of=${username} /></b>${guest && html` <small>guest</small>`}</span>
             ${group?.includes(username) ? html`<${Icon} name="check" />` : html`
-              <small>${username === me ? 'Notes to yourself' : disabled ? 'Disabled' : online ? 'Online' : `Seen ${relativeTime(lastSeen)}`}</small>`}
+              <small>${username === me ? 'Notes to yourself' : disabled ? 'Disabled' : online ? 'Online' : lastSeenText({ last_seen, pending }, 'Seen')}</small>`}
           </button>
         </li>`)}
     </ul>

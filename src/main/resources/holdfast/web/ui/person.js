@@ -7,7 +7,7 @@ import { adminAddress, conversationAddress } from './address.js';
 import { closeDialog, openDialog } from './layers.js';
 import { useRequest } from './panel.js';
 import { Avatar, Name } from './parts.js';
-import { relativeTime } from './time.js';
+import { lastSeenText } from './time.js';
 
 export const showPerson = username =>
   openDialog(`About ${senderName(username)}`, html`<${Person} username=${username} />`);
@@ -42,7 +42,7 @@ function Account({ username }) {
       <div>
         ${name && html`<p><b dir="auto">${name}</b></p>`}
         <p>@${username}${user?.guest && ', a guest'}${user?.kind === 'bot' && ', a bot'}${user?.kind === 'external' && ', external'}</p>
-        <p class="hint">${user ? (user.online ? 'Online now' : `Last seen ${relativeTime(user.last_seen)}`) : found && missing}</p>
+        <p class="hint">${user ? (user.online ? 'Online now' : lastSeenText(user)) : found && missing}</p>
       </div>
     </div>
     ${user && html`

@@ -22,12 +22,15 @@ function validationError(name, password) {
   return null;
 }
 
-function explanation(error, name, inviteCode) {
+async function explanation(error, name, inviteCode) {
   switch (error.code) {
     case 'BAD_CREDENTIALS':
       return `The username or the password is wrong.${client.state.connection.isSsoRequired ? '' : ' New here? Choose “Create account”.'}`;
     case 'USERNAME_TAKEN':
-      return `The username ${name} is taken. Choose another one, or sign in if it is yours.`;
+      // For an imported account, the server's message explains the personal link.
+      return (await client.request('EXISTS', { username: name }).catch(() => null))?.unclaimed
+        ? errorMessage(error)
+        : `The username ${name} is taken. Choose another one, or sign in if it is yours.`;
     case 'PASSWORD_EXPIRED':
       return 'This was a one-time password. Choose your own now.';
     case 'INVITE_CODE_NEEDED':
@@ -143,7 +146,7 @@ export function SignIn({ invitation, address }) {
       else if (inviteCode) await registerInvited(name, password, inviteCode, realName);
       else await client.register(name, password, null, realName);
     } catch (failure) {
-      setError(explanation(failure, name, inviteCode));
+      setError(await explanation(failure, name, inviteCode));
       setNeeds(old => ({
         inviteCode: old.inviteCode || failure.code === 'INVITE_CODE_NEEDED',
         newPassword: old.newPassword || failure.code === 'PASSWORD_EXPIRED',

@@ -43,6 +43,10 @@ export function relativeTime(time) {
   return ago < 7 ? `on ${weekday.format(time)} at ${clock(time)}` : `on ${longDate.format(time)}`;
 }
 
+/** Says when a user of USERS was last online: 'Last seen at 14:02', 'Has not signed in yet'. */
+export const lastSeenText = ({ last_seen: time, pending }, verb = 'Last seen') =>
+  pending ? 'Has not signed in yet' : `${verb} ${relativeTime(time)}`;
+
 /** Formats a time for the "New since" divider, with the day unless it is today: '14:02', 'Tuesday, 14:02'. */
 export function since(time) {
   const ago = daysAgo(time);

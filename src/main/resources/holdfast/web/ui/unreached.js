@@ -9,13 +9,17 @@ import { linkTo } from './links.js';
 import { toast } from './layers.js';
 import { Name } from './parts.js';
 
+const explanation = (/** @type {string} */ reason) =>
+  reason === 'pending'
+    ? 'has not signed in yet, and cannot read this until then.'
+    : `was not notified: the account is ${reason}.`;
+
 export function Unreached({ conversation, seq }) {
   const accounts = useChat(state => own(state.unreached, `${conversation}/${seq}`));
   return accounts?.map(({ username, reason }) =>
     reason === 'not_member'
       ? html`<${NonMember} key=${username} room=${conversation} seq=${seq} username=${username} />`
-      : html`<p key=${username} class="unreached" role="status"><span><${Name} of=${username} /> was not notified: the
-          ${' '}account is ${reason}.</span></p>`,
+      : html`<p key=${username} class="unreached" role="status"><span><${Name} of=${username} /> ${explanation(reason)}</span></p>`,
   );
 }
 

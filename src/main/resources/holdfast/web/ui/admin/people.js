@@ -33,7 +33,7 @@ const NewPassword = ({ username, password, bot }) =>
 
 function status(account) {
   if (account.disabled) return 'Disabled';
-  if (account.unclaimed) return 'Imported, not claimed yet';
+  if (account.unclaimed) return 'Imported, has not signed in yet';
   if (account.one_time_password) return 'Has a one-time password';
   const seen = account.online ? 'online' : `seen ${relativeTime(account.last_seen)}`;
   if (account.kind === 'bot')
