@@ -313,11 +313,14 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   }
 
   /// Exports the messages that an account sent or received, starting after the position `after`.
+  ///
+  /// @param own whether to leave out other accounts' messages and reactions
   record ExportAccount(
       RequestHeader header,
       String username,
       Optional<String> after,
-      @Since(Command.VERSION_1_3) Optional<String> afterPreference)
+      @Since(Command.VERSION_1_3) Optional<String> afterPreference,
+      @Since(Command.VERSION_1_6) @JsonInclude(NON_DEFAULT) boolean own)
       implements UserAdmin {
     public ExportAccount {
       username = Rules.account("username", username);

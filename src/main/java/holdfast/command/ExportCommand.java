@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import holdfast.api.NameSyntax;
 import holdfast.importexport.MattermostWriter;
 import holdfast.operate.ExitStatus;
 import holdfast.storage.restore.BackupChecksum;
@@ -11,6 +12,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,8 +27,9 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "The export includes private rooms and direct messages, but no password hashes or secrets. Only you can read the directory.",
+      "With --room, it has only those rooms, and only the accounts that are members, or have written or reacted there.",
       "Exit status: 0 complete, 1 failed or files are missing.",
-      "Examples: export chat        export --backup monday.backup chat"
+      "Examples: export chat        export --backup monday.backup chat        export --room legal case"
     },
     mixinStandardHelpOptions = true)
 final class ExportCommand extends ConfiguredCommand {
@@ -38,8 +42,15 @@ final class ExportCommand extends ConfiguredCommand {
       description = "Export this backup instead of the running cluster.")
   private Optional<Path> backup = Optional.empty();
 
+  @Option(
+      names = "--room",
+      paramLabel = "#ROOM",
+      description = "Export only this room. Can be repeated.")
+  private List<String> rooms = new ArrayList<>();
+
   @Override
   public Integer call() throws Exception {
+    List<String> chosen = rooms.stream().map(UserCommand::room).map(NameSyntax::fold).toList();
     if (Files.exists(directory)) {
       throw new IOException(directory + " already exists: choose another name");
     }
@@ -52,7 +63,7 @@ final class ExportCommand extends ConfiguredCommand {
       }
       var mismatch = backup.map(BackupChecksum::compare).filter(BackupChecksum::failed);
       mismatch.ifPresent(checksum -> printError(checksum.text()));
-      MattermostWriter.Summary written = MattermostWriter.write(source, directory);
+      MattermostWriter.Summary written = MattermostWriter.write(source, directory, chosen);
       printLine(
           "%s: %d accounts, %d rooms, %d messages and %d files"
               .formatted(

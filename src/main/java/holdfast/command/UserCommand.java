@@ -463,7 +463,7 @@ final class UserCommand extends ConfiguredCommand {
         "Export an account's profile, messages and files.",
         "Writes one JSON object per line: first the account with its profile, preferences and rooms (repeated with further preferences if there are thousands), then every "
             + "message it sent, its direct conversations, and the messages in its rooms since it joined, including its imported history. "
-            + "The files that it sent come last: in base64 or, with --file, in the directory FILE.files. Exits with 1 if no server has one of them."
+            + "The files that it sent come last: in base64 or, with --file, in the directory FILE.files. Exits with 1 if no server has one of them. Deleted rooms are left out."
       })
   int export(
       @Parameters(paramLabel = "NAME") String name,
@@ -471,7 +471,12 @@ final class UserCommand extends ConfiguredCommand {
               names = "--file",
               paramLabel = "FILE",
               description = "File to create; it must not exist (default: standard output).")
-          Optional<Path> file)
+          Optional<Path> file,
+      @Option(
+              names = "--own",
+              description =
+                  "Leave out other users' messages and reactions, so that the export can be handed over.")
+          boolean own)
       throws Exception {
     PrintWriter out = spec.commandLine().getOut();
     if (file.isEmpty()) {
@@ -479,8 +484,8 @@ final class UserCommand extends ConfiguredCommand {
     }
     AccountExport.Summary written =
         file.isEmpty()
-            ? export(account(name), out, Optional.empty())
-            : exportTo(file.get(), account(name));
+            ? export(account(name), own, out, Optional.empty())
+            : exportTo(file.get(), account(name), own);
     if (file.isPresent()) {
       out.println(
           "%s: %s with %d messages and %d files"
@@ -496,16 +501,16 @@ final class UserCommand extends ConfiguredCommand {
     return 0;
   }
 
-  private AccountExport.Summary export(String account, PrintWriter out, Optional<Path> files)
-      throws Exception {
+  private AccountExport.Summary export(
+      String account, boolean own, PrintWriter out, Optional<Path> files) throws Exception {
     try (OperatorClient client = client()) {
-      return new AccountExport(options.load(), out, files).write(client, account);
+      return new AccountExport(options.load(), out, files, own).write(client, account);
     }
   }
 
   /// Creates the file and the directory beside it, and deletes them if the export fails. Nothing
   /// that exists is touched.
-  private AccountExport.Summary exportTo(Path file, String account) throws Exception {
+  private AccountExport.Summary exportTo(Path file, String account, boolean own) throws Exception {
     Path files = file.resolveSibling(file.getFileName() + ".files");
     if (Files.exists(files, LinkOption.NOFOLLOW_LINKS)) {
       throw new IOException(files + " already exists: choose another name");
@@ -513,7 +518,7 @@ final class UserCommand extends ConfiguredCommand {
     OutputStream created = OwnerOnly.newFile(file);
     boolean isComplete = false;
     try (PrintWriter out = new PrintWriter(created, false, StandardCharsets.UTF_8)) {
-      AccountExport.Summary written = export(account, out, Optional.of(files));
+      AccountExport.Summary written = export(account, own, out, Optional.of(files));
       if (out.checkError()) {
         throw new IOException("cannot write " + file);
       }

@@ -42,6 +42,11 @@ public final class AccountExport {
   private final Optional<Path> directory;
   private final List<FileInfo> sent = new ArrayList<>();
   private final Map<String, StoredFile> stored = new HashMap<>();
+  private final boolean ownOnly;
+
+  /// The account's current name, which the first page tells.
+  private String self = "";
+
   private long messages;
   private long files;
 
@@ -53,7 +58,10 @@ public final class AccountExport {
   private record Line(String type, @JsonUnwrapped Object content) {}
 
   /// @param directory is created for the files; without it, their lines have the content in base64
-  public AccountExport(ServerConfig config, PrintWriter out, Optional<Path> directory) {
+  /// @param ownOnly whether to leave out other accounts' messages and reactions
+  public AccountExport(
+      ServerConfig config, PrintWriter out, Optional<Path> directory, boolean ownOnly) {
+    this.ownOnly = ownOnly;
     this.config = config;
     this.out = out;
     this.directory = directory;
@@ -68,9 +76,9 @@ public final class AccountExport {
     do {
       OkPayload.Exported page =
           client.ask(
-              new UserAdmin.ExportAccount(PLAIN, username, next, nextPreferences),
+              new UserAdmin.ExportAccount(PLAIN, username, next, nextPreferences, ownOnly),
               OkPayload.Exported.class);
-      writePage(page, username);
+      writePage(page);
       nextPreferences = page.nextPreferences();
       next = nextPreferences.isPresent() ? Optional.empty() : page.next();
     } while (next.isPresent() || nextPreferences.isPresent());
@@ -80,12 +88,20 @@ public final class AccountExport {
     return new Summary(messages, files, sent.size() - files);
   }
 
-  private void writePage(OkPayload.Exported page, String username) {
+  private void writePage(OkPayload.Exported page) throws IOException {
+    self = page.account().map(OkPayload.ExportedAccount::username).orElse(self);
     page.account().ifPresent(account -> writeLine("account", account));
     for (OkPayload.FoundMessage found : page.messages()) {
+      boolean isOwn = found.message().sender().equals(self);
+      if (ownOnly && !isOwn) {
+        // An older server ignores the field that it does not know.
+        throw new IOException(
+            "a server sent a message that is not by %s; --own needs release 1.6 on all servers"
+                .formatted(self));
+      }
       writeLine("message", found);
       messages++;
-      if (found.message().sender().equals(username)) {
+      if (isOwn) {
         found.message().files().stream().filter(file -> !file.removed()).forEach(sent::add);
       }
     }

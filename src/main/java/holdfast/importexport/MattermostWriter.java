@@ -125,13 +125,19 @@ public final class MattermostWriter {
 
   /// Exports `backupFile` to an empty directory. `import.jsonl` appears only when the export is
   /// complete.
-  public static Summary write(Path backupFile, Path directory) throws IOException, StoreException {
+  ///
+  /// @param rooms the names of the only rooms to export, or none to export everything
+  public static Summary write(Path backupFile, Path directory, List<String> rooms)
+      throws IOException, StoreException {
     Path part = directory.resolve("import.part");
     Summary summary;
     try (BackupContent backup = BackupContent.open(backupFile);
         Writer out =
             new BufferedWriter(
                 new OutputStreamWriter(OwnerOnly.newFile(part), StandardCharsets.UTF_8))) {
+      if (!rooms.isEmpty()) {
+        backup.limitTo(rooms);
+      }
       summary =
           new MattermostWriter(backup, BackupFiles.directoriesOf(backupFile), directory, out)
               .writeAll();

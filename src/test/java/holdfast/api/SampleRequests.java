@@ -44,7 +44,7 @@ public final class SampleRequests {
         new ClientRequest.Preferences(
             RequestHeader.PLAIN, Optional.of("mute"), Optional.of("theme")));
     requests.add(
-        new UserAdmin.ExportAccount(RequestHeader.PLAIN, "bob", none(), Optional.of("mute")));
+        new UserAdmin.ExportAccount(RequestHeader.PLAIN, "bob", none(), Optional.of("mute"), true));
     requests.add(
         new ImportAdmin.IssueClaim(
             RequestHeader.PLAIN, "bob", "c".repeat(22), Optional.of("bob@example.org")));
@@ -301,7 +301,8 @@ public final class SampleRequests {
         new UserAdmin.RemoveMessages(header, "bob", Optional.of(SearchToken.text(7)), true),
         new UserAdmin.Announce(header, "soon", 0),
         new UserAdmin.Announce(header, "soon", 7_200),
-        new UserAdmin.ExportAccount(header, "bob", Optional.of("i2.3fa9c012.0"), Optional.empty()),
+        new UserAdmin.ExportAccount(
+            header, "bob", Optional.of("i2.3fa9c012.0"), Optional.empty(), false),
         new ServerAdmin.TransferPrimary(header, new ServerId(4_095)),
         new ServerAdmin.BackupDatabase(header, Optional.empty()),
         new ServerAdmin.BackupDatabase(header, Optional.of("a 1")),

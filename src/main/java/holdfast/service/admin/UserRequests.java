@@ -161,7 +161,8 @@ final class UserRequests {
     }
     long after = position(request);
     ExportPage page =
-        reads.run(view -> view.exports().exported(account.id(), after, PAGE_MESSAGES));
+        reads.run(
+            view -> view.exports().exported(account.id(), request.own(), after, PAGE_MESSAGES));
     List<OkPayload.FoundMessage> shown = new ArrayList<>();
     List<String> files = new ArrayList<>();
     long last = page.lastId();

@@ -14,8 +14,10 @@ import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.LongStream;
 
 /// Reads the user-visible content of a backup with any supported schema version, one message thread
@@ -26,6 +28,12 @@ public final class BackupContent implements AutoCloseable {
   private final Sqlite main;
   private final ChatRows rows;
   private final boolean hasRoomOptions;
+
+  /// The ids of the rooms that `limitTo` has chosen; empty for everything.
+  private final Set<Long> chosenRooms = new HashSet<>();
+
+  /// The ids of the accounts that appear in `chosenRooms`.
+  private final Set<Long> chosenAccounts = new HashSet<>();
 
   private BackupContent(Sqlite main) {
     this.main = main;
@@ -72,10 +80,42 @@ public final class BackupContent implements AutoCloseable {
     return new BackupContent(Sqlite.openReadOnly(file, CACHE_KIB));
   }
 
-  /// Returns all accounts, ordered by name.
+  /// Limits the content to these rooms, and to the accounts that are their members, or whose
+  /// messages or reactions they show. Direct conversations are left out.
+  ///
+  /// @throws IOException if one of the rooms does not exist, or is deleted
+  public void limitTo(List<String> roomNames) throws IOException {
+    for (String name : roomNames) {
+      long room =
+          rows.roomNamed(name)
+              .orElseThrow(() -> new IOException("no room is named " + name + "; see `room list`"))
+              .id();
+      chosenRooms.add(room);
+      chosenAccounts.addAll(
+          main.query(
+                  """
+                  WITH shown AS (SELECT id, sender FROM message WHERE low = 0 AND high = ?1
+                    AND (NOT deleted OR id IN (SELECT root FROM temp.reply WHERE NOT deleted)))
+                  SELECT account FROM room_member WHERE room = ?1 UNION SELECT sender FROM shown
+                  UNION SELECT account FROM reaction WHERE message IN (SELECT id FROM shown)
+                  """)
+              .with(room)
+              .list(row -> row.getLong(1)));
+    }
+  }
+
+  private boolean includesRoom(long room) {
+    return chosenRooms.isEmpty() || chosenRooms.contains(room);
+  }
+
+  /// Returns the accounts, ordered by name.
   public List<Account> accounts() {
-    return main.query("SELECT " + ChatRows.ACCOUNT_COLUMNS + " FROM account ORDER BY username")
-        .list(ChatRows::readAccount);
+    return main
+        .query("SELECT " + ChatRows.ACCOUNT_COLUMNS + " FROM account ORDER BY username")
+        .list(ChatRows::readAccount)
+        .stream()
+        .filter(account -> chosenRooms.isEmpty() || chosenAccounts.contains(account.id()))
+        .toList();
   }
 
   /// Returns the account's real name, or an empty string if it has none.
@@ -105,9 +145,12 @@ public final class BackupContent implements AutoCloseable {
 
   /// Returns the open rooms, ordered by name.
   public List<Room> rooms() {
-    return main.query(
-            "SELECT " + ChatRows.ROOM_COLUMNS + " FROM room WHERE closed = 0 ORDER BY name")
-        .list(ChatRows::readRoom);
+    return main
+        .query("SELECT " + ChatRows.ROOM_COLUMNS + " FROM room WHERE closed = 0 ORDER BY name")
+        .list(ChatRows::readRoom)
+        .stream()
+        .filter(room -> includesRoom(room.id()))
+        .toList();
   }
 
   public RoomOptions options(long room) {
@@ -116,14 +159,21 @@ public final class BackupContent implements AutoCloseable {
 
   /// Returns the memberships of an account, ordered by room name.
   public List<RoomMember> memberships(long account) {
-    return main.query(
+    return main
+        .query(
             "SELECT room, account, role, joined FROM room_member JOIN room ON id = room WHERE account = ? ORDER BY name")
         .with(account)
-        .list(ChatRows::readMember);
+        .list(ChatRows::readMember)
+        .stream()
+        .filter(member -> includesRoom(member.room()))
+        .toList();
   }
 
   /// Returns the direct conversations in which at least one account is not deleted.
   public List<ConversationId> directs() {
+    if (!chosenRooms.isEmpty()) {
+      return List.of();
+    }
     return main.query(
             "SELECT DISTINCT low, high FROM root WHERE low > 0 AND EXISTS (SELECT 1 FROM account WHERE id IN (low, high) AND deleted = 0)")
         .list(row -> new ConversationId(row.getLong(1), row.getLong(2)));

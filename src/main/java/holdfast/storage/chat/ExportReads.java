@@ -21,6 +21,12 @@ public final class ExportReads {
       "SELECT high FROM import_item WHERE low = 0 AND high <> 0"
           + " AND source IN (SELECT source FROM import_item WHERE account = ?3)";
 
+  /// Selects a message `m` that nobody can read any more, and whose row only awaits its purge: its
+  /// room is closed, or both accounts of its direct conversation are deleted.
+  private static final String IS_ENDED =
+      "CASE WHEN m.low = 0 THEN EXISTS (SELECT 1 FROM room WHERE id = m.high AND closed > 0)"
+          + " ELSE NOT EXISTS (SELECT 1 FROM account WHERE id IN (m.low, m.high) AND deleted = 0) END";
+
   private final Sqlite main;
   private final ThreadReads threads;
   private final VerifiedMessages messages;
@@ -38,7 +44,9 @@ public final class ExportReads {
   /// its current rooms since it joined, or all of them if it was imported together with the room.
   /// In rooms that the account has left, its messages come without other users' reactions. A call
   /// scans a limited number of messages, so a page may be empty and still have `more`.
-  public ExportPage exported(long account, long afterId, int limit) {
+  ///
+  /// @param ownOnly whether to leave out other accounts' messages and reactions
+  public ExportPage exported(long account, boolean ownOnly, long afterId, int limit) {
     Page.checkLimit(limit);
     long end =
         main.query(
@@ -55,19 +63,21 @@ public final class ExportReads {
                 "SELECT "
                     + ChatRows.MESSAGE_COLUMNS
                     + " FROM message AS m WHERE id > ?1 AND id <= ?2 AND (sender = ?3"
-                    + " OR (low > 0 AND (low = ?3 OR high = ?3))"
+                    + " OR NOT ?5 AND ((low > 0 AND (low = ?3 OR high = ?3))"
                     + " OR (low = 0 AND EXISTS (SELECT 1 FROM room_member AS r WHERE r.room = m.high"
                     + " AND r.account = ?3 AND (r.joined <= m.id OR r.room IN ("
                     + IMPORTED_ROOMS
-                    + ")))))"
+                    + ")))))) AND NOT "
+                    + IS_ENDED
                     + " ORDER BY id LIMIT ?4")
-            .with(afterId, end, account, limit)
+            .with(afterId, end, account, limit, ownOnly ? 1 : 0)
             .list(ChatRows::readMessage);
     long last = found.size() == limit ? found.getLast().id() : end;
     Set<Long> rooms = new ChatRows(main).joined(account).keySet();
     List<ShownMessage> shown =
         threads.shown(found.stream().filter(messages::isConfirmed).toList()).stream()
-            .map(message -> isIn(message, rooms) ? message : withOwnReactions(message, account))
+            .map(message ->
+                !ownOnly && isIn(message, rooms) ? message : withOwnReactions(message, account))
             .toList();
     return new ExportPage(shown, last, true);
   }
@@ -87,8 +97,8 @@ public final class ExportReads {
     return !conversation.isRoom() || rooms.contains(conversation.roomId());
   }
 
-  /// Strips other accounts' reactions and the thread summary from a message that the account sent
-  /// to a room it has since left. A former member must not see later activity in the room.
+  /// Strips other accounts' reactions and the thread summary from the account's message. A former
+  /// member, for one, must not see later activity in the room.
   private static ShownMessage withOwnReactions(ShownMessage shown, long account) {
     return new ShownMessage(
         shown.message(),
