@@ -393,7 +393,9 @@ public sealed interface OkPayload {
   ///
   /// @param username the name that the account has once it is deleted; it differs for a guest
   /// @param next present unless all messages have been examined
-  record RemovedMessages(String username, long messages, Optional<String> next)
+  /// @param held the messages that stay, because their room is on hold
+  /// @param erased whether the account has lost its name, which completes the erasure
+  record RemovedMessages(String username, long messages, Optional<String> next, @JsonInclude(NON_DEFAULT) long held, @JsonInclude(NON_DEFAULT) boolean erased)
       implements OkPayload {}
 
   record Accounts(List<AccountState> accounts, boolean more) implements OkPayload {}

@@ -276,7 +276,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
       implements UserAdmin {
     public RemoveMessages {
       username = Rules.author("username", username);
-      after.ifPresent(SearchToken::parse);
+      after.ifPresent(ErasureToken::parse);
     }
   }
 

@@ -40,6 +40,7 @@ final class ChatRules {
   private final ExternalRules externals;
   private final AccountRules accounts;
   private final BotRules bots;
+  private final ErasureRules erasures;
   private final WebhookRules webhooks;
   private final ImportRules imports;
   private final AdministratorRules administrators;
@@ -68,6 +69,7 @@ final class ChatRules {
     this.webhooks = new WebhookRules(state, access, mentions);
     this.accounts = new AccountRules(state, limits, rooms, members, invites, credentials);
     this.bots = new BotRules(state);
+    this.erasures = new ErasureRules(state);
     this.administrators = new AdministratorRules(state, credentials);
     this.sso = new SsoRules(state, credentials);
     this.preferences = new PreferenceRules(state, limits);
@@ -158,6 +160,7 @@ final class ChatRules {
       case Command.RemoveRoom remove -> rooms.delete(change, actor, remove.room());
       case Command.RemoveAccount remove -> accounts.removeAccount(change, remove);
       case Command.RemoveMessages remove -> messages.removeWritten(change, remove);
+      case Command.EraseAccount erase -> erasures.erase(change, erase);
       case Command.RemoveFiles remove -> messages.removeFiles(change, actor, remove.files());
       case Command.Announce announce -> announce(change, announce);
       case Command.DeleteAccount delete -> accounts.deleteAccount(change, actor, delete);

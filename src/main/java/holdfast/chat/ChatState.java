@@ -216,6 +216,9 @@ public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
   /// @param until when the announcement expires, or 0 to show it for as long as is allowed
   void addAnnouncement(ChatEvent.Announced announcement, long until);
 
+  /// Returns whether an administrator who has since been erased made the announcement `id`.
+  boolean isAnnouncementErased(long id);
+
   /// Marks the account as deleted at `time` and removes its password, profile, preferences, blocks,
   /// received invitations and bans. Its name and messages stay.
   void deleteAccount(long account, long time);
@@ -229,6 +232,9 @@ public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
   void addBlock(long account, long blocked);
 
   void removeBlock(long account, long blocked);
+
+  /// Removes other accounts' blocks against this account.
+  void removeBlocksAgainst(long account);
 
   /// Returns the ids of the messages that `account` has saved, in descending order. Some may have
   /// been deleted since.
@@ -262,6 +268,9 @@ public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
 
   /// Counts the account's preferences whose names start with `prefix`.
   int preferenceCount(long account, String prefix);
+
+  /// Returns the accounts that have this preference, in ascending order.
+  List<Long> accountsWithPreference(String name);
 
   /// Adds or changes a preference.
   void setPreference(long account, String name, String value);
@@ -393,6 +402,10 @@ public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
 
   /// Returns the account that created the room, or empty if an import did.
   Optional<Long> creatorOf(long room);
+
+  /// Returns the account that last changed the room's topic or title, or empty if it still has the
+  /// one with which it was created. Requires command version 5.
+  Optional<Long> lastChangeOfText(long room, ChatEvent.RoomChange text);
 
   /// Returns whether `account` was kicked from the room at any point after the command with this
   /// `id`.

@@ -514,6 +514,30 @@ public sealed interface Command {
     }
   }
 
+  /// Erases what a deleted account has written outside its messages; see `ErasureRules`.
+  ///
+  /// @param rooms the rooms whose topic or title may be from it
+  /// @param isLast whether its messages and reactions are gone, and no other rooms are left, so that
+  ///   it also loses its name
+  @Since(VERSION_1_6)
+  record EraseAccount(
+      long time,
+      RequestKey request,
+      @JsonProperty("whom") @Id long account,
+      @Id(required = false) List<Long> rooms,
+      @JsonProperty("last") boolean isLast)
+      implements OperatorWrite {
+    public EraseAccount {
+      rooms = List.copyOf(rooms);
+    }
+
+    /// The rule adds the audit entry, because only it knows the former name.
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.unaudited(OPERATOR, /* isReplayed= */ true);
+    }
+  }
+
   /// Deletes the files with these ids, and their previews. The messages to which they were attached
   /// remain. Unknown ids are ignored.
   @Since(VERSION_1_1)

@@ -117,6 +117,10 @@ final class MessageRules {
     if (state.account(remove.account()).filter(Account::isDeleted).isEmpty()) {
       return change.reject(RejectionCode.FORBIDDEN, "delete the account before its messages");
     }
+    if (state.isOnHold(remove.conversation())) {
+      return change.reject(
+          RejectionCode.FORBIDDEN, "a room has just been put on hold; repeat the command");
+    }
     List<MessageHeader> messages = new ArrayList<>();
     List<MessageHeader> others = new ArrayList<>();
     for (long id : new TreeSet<>(remove.messages())) {

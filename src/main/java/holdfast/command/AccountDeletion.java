@@ -16,7 +16,7 @@ final class AccountDeletion {
   @Parameters(paramLabel = "NAME")
   private String name = "";
 
-  @Option(names = "--messages", description = "Also delete all its messages, files and reactions.")
+  @Option(names = "--messages", description = "Also erase its name and everything that it wrote, except in rooms on hold.")
   private boolean withMessages;
 
   @Option(
@@ -42,9 +42,16 @@ final class AccountDeletion {
           withMessages
               ? messages(client, username, true)
               : client.ask(removal(username, Optional.empty(), true), RemovedMessages.class);
+      if (written.erased()) {
+        command.printLine(username + " has already been erased");
+        return 0;
+      }
       handOver = HandOverList.load(client, username, successor, /* isDeletion= */ true);
     }
     handOver.lines(withRooms).forEach(command::printLine);
+    if (withMessages && written.held() > 0) {
+      command.printLine("in rooms on hold, and not to be deleted: " + TextTable.count(written.held(), "message"));
+    }
     String what =
         withMessages
             ? "%s and its %s".formatted(username, TextTable.count(written.messages(), "message"))
@@ -61,25 +68,40 @@ final class AccountDeletion {
           OkPayload.Written.class);
       command.printLine("deleted the account " + username);
       if (withMessages) {
-        long deleted = messages(client, written.username(), false).messages();
-        command.printLine("deleted " + TextTable.count(deleted, "message"));
+        report(command, messages(client, written.username(), false));
       }
     }
     return 0;
+  }
+
+  private static void report(ConfiguredCommand command, RemovedMessages result) {
+    command.printLine("deleted " + TextTable.count(result.messages(), "message"));
+    if (result.erased()) {
+      command.printLine("erased its name, which no other account can take");
+      return;
+    }
+    String repeat = "repeat `user delete %s --messages`".formatted(result.username());
+    command.printLine(
+        result.held() > 0
+            ? "%s stayed in rooms on hold, and the account keeps its name. After the hold, %s"
+                .formatted(TextTable.count(result.held(), "message"), repeat)
+            : "the account keeps its name, because a room on hold has a reaction, topic or title of it, or because a server has not been upgraded. After that, " + repeat);
   }
 
   /// Counts or deletes all messages of the account, and returns their total.
   private static RemovedMessages messages(OperatorClient client, String username, boolean countOnly)
       throws Exception {
     long total = 0;
+    long held = 0;
     Optional<String> next = Optional.empty();
     RemovedMessages step;
     do {
       step = client.ask(removal(username, next, countOnly), RemovedMessages.class);
       total += step.messages();
+      held += step.held();
       next = step.next();
     } while (next.isPresent());
-    return new RemovedMessages(step.username(), total, next);
+    return new RemovedMessages(step.username(), total, next, held, step.erased());
   }
 
   private static UserAdmin.RemoveMessages removal(

@@ -199,6 +199,11 @@ public final class OperatorClient implements Closeable {
         }
         return link.get().ask(request, type, RESPONSE_TIMEOUT);
       } catch (ChatException.Rejected e) {
+        if (e.code() == ErrorCode.UNKNOWN_TYPE && !servers.isEmpty()) {
+          // During a rolling upgrade, another server may know the request.
+          close();
+          continue;
+        }
         if (!mayRetry(request, e.code())) {
           throw e;
         }

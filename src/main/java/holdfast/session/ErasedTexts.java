@@ -31,7 +31,7 @@ final class ErasedTexts {
   }
 
   /// Returns `missed` with the current message text in each edit. Omits the edits of deleted
-  /// messages, all events about expired messages, and replaced topics and titles. `MessageSent`
+  /// messages, all events about expired messages, replaced topics and titles, and erased announcements. `MessageSent`
   /// events need no change, because `RecentEvents.revise` updates them.
   ///
   /// @param missed the events up to the last applied command, oldest first
@@ -59,6 +59,7 @@ final class ErasedTexts {
       }
       case ChatEvent.Expired e -> keptIf(expired.putIfAbsent(e.conversation(), e.seq()) == null, e);
       case ChatEvent.RoomChanged c -> keptIf(!c.change().replacesText() || isCurrent(c), c);
+      case ChatEvent.Announced a -> keptIf(!state.isAnnouncementErased(a.id()), a);
       case ChatEvent _ -> Optional.of(event);
     };
   }

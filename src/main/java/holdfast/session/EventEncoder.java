@@ -1,5 +1,6 @@
 package holdfast.session;
 
+import holdfast.chat.model.ErasedName;
 import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
 import holdfast.api.RoomRoles;
@@ -86,13 +87,14 @@ public final class EventEncoder {
                   conversationName(d.conversation(), receiver),
                   d.seqs(),
                   Account.originalName(accountName.apply(d.account())),
-                  Optional.of(d.reason()).filter(reason -> !reason.isEmpty()),
+                  Optional.of(d.reason()).filter(reason -> !reason.isEmpty() && !isErased(d.account())),
                   d.hidden(),
                   cursor));
       case ChatEvent.Expired e ->
           shared(
               new ServerEvent.Expired(
                   conversationName(e.conversation(), receiver), e.seq(), cursor));
+      case ChatEvent.Reacted r when isErased(r.account()) -> Optional.empty();
       case ChatEvent.Reacted r ->
           shared(
               new ServerEvent.Reaction(
@@ -138,6 +140,11 @@ public final class EventEncoder {
         /* cursor= */ cursor);
   }
 
+  /// Returns whether what the account has written must be withheld from a replay.
+  private boolean isErased(long account) {
+    return ErasedName.matches(accountName.apply(account));
+  }
+
   private List<String> names(List<Long> accounts) {
     return accounts.isEmpty() ? List.of() : accounts.stream().map(accountName::apply).toList();
   }
@@ -158,7 +165,7 @@ public final class EventEncoder {
         /* guest= */ isGuest.test(changed.by()),
         /* deleted= */ changed.detail() instanceof RoomDeleted,
         /* external= */ changed.detail() instanceof RoomChangeDetail.External,
-        /* reason= */ detail(changed, Reason.class).map(Reason::text),
+        /* reason= */ detail(changed, Reason.class).map(Reason::text).filter(_ -> !isErased(changed.by())),
         /* time= */ Optional.of(changed.time()).filter(time -> time > 0),
         /* cursor= */ cursor);
   }

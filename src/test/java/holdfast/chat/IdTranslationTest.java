@@ -71,6 +71,7 @@ final class IdTranslationTest {
         new Command.GiveRoom(9, OPERATOR, 3L + more, 2L + more),
         new Command.RemoveRoom(9, OPERATOR, 3L + more),
         new Command.RemoveAccount(9, OPERATOR, 2L + more, List.of(3L + more), true),
+        new Command.EraseAccount(9, OPERATOR, 2L + more, List.of(3L + more), true),
         new Command.RemoveMessages(
             9, OPERATOR, 2L + more, ConversationId.room(3L + more), List.of(4L + more)),
         new Command.CreateAccount(9, OPERATOR, "bob", "hash", false));
@@ -219,6 +220,7 @@ final class IdTranslationTest {
             List.of(2L),
             List.of(2L, 3L),
             List.of(3L),
+            List.of(2L),
             List.of(2L),
             List.of(2L, 3L),
             List.of()),

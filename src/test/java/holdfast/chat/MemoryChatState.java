@@ -1185,7 +1185,8 @@ public final class MemoryChatState implements ChatState {
     journal.recordUndo(() -> commandVersion = before);
   }
 
-  private void removeBlocksAgainst(long account) {
+  @Override
+  public void removeBlocksAgainst(long account) {
     removeAll(blocks, block -> block.blocked() == account);
   }
 
@@ -1556,6 +1557,27 @@ public final class MemoryChatState implements ChatState {
         .filter(event -> event.room() == room && event.change() == ChatEvent.RoomChange.CREATED)
         .map(ChatEvent.RoomChanged::account)
         .findFirst();
+  }
+
+  @Override
+  public Optional<Long> lastChangeOfText(long room, ChatEvent.RoomChange text) {
+    return roomEvents.reversed().stream()
+        .filter(event -> event.room() == room && event.change() == text && event.id() > room)
+        .map(ChatEvent.RoomChanged::by)
+        .findFirst();
+  }
+
+  @Override
+  public List<Long> accountsWithPreference(String name) {
+    return accounts.keySet().stream().filter(id -> preference(id, name).isPresent()).toList();
+  }
+
+  @Override
+  public boolean isAnnouncementErased(long id) {
+    return Optional.ofNullable(actions.get(id))
+        .flatMap(action -> account(action.by()))
+        .filter(Account::isErased)
+        .isPresent();
   }
 
   @Override

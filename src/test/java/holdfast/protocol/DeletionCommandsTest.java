@@ -143,6 +143,7 @@ final class DeletionCommandsTest {
   @Test
   void deletingAnAccountKeepsItsMessagesAndRoomsUntilAsked() throws Exception {
     TestUser leaver = servers.register("leaver");
+    String erased;
     try (RawClient author = servers.as(leaver, 1);
         RawClient reader = servers.as(servers.register("reader"), 1)) {
       create(reader, "#team", false);
@@ -162,15 +163,19 @@ final class DeletionCommandsTest {
       Facts.assertMentions(
           run(0, "user", "delete", "leaver", "--messages", "--yes"), "72 messages");
       assertEquals(List.of("secret"), texts(reader, "#team"));
-      assertEquals(List.of("yours"), texts(reader, "@leaver"));
+      erased = audit(1).getFirst().split(" ", -1)[1];
+      assertEquals(List.of("yours"), texts(reader, "@" + erased));
       assertEquals(List.of(), texts(reader, "#alone"));
     }
     try (RawClient operator = servers.operator(1)) {
-      await()
-          .until(
-              () -> operator.ok("STORED_FILES", "{'username':'leaver'}").path("files").isEmpty());
+      await().until(() -> operator.ok("STORED_FILES", "{}").path("files").isEmpty());
     }
-    assertEquals(List.of("delete_account leaver", "delete_account leaver with messages"), audit(2));
+    assertEquals(
+        List.of(
+            "delete_account " + erased,
+            "delete_account " + erased + " with messages",
+            "erase_account " + erased + " leaver"),
+        audit(3));
     run(4, "user", "delete", "no-such", "--yes");
   }
 

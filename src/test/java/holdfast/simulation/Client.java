@@ -1,5 +1,7 @@
 package holdfast.simulation;
 
+import java.util.stream.Stream;
+import holdfast.chat.ChatState;
 import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.service.RequestRejectedException;
@@ -572,6 +574,7 @@ final class Client {
       }
       case 1 -> request(0, "remove-room", key -> time -> new Command.RemoveRoom(time, key, room));
       case 2 ->
+          hasVersion(Command.VERSION_1_6) && random.nextBoolean() ? erasure(other, room) :
           request(
               0,
               "remove-account",
@@ -589,6 +592,19 @@ final class Client {
                           message.get().conversation(),
                           List.of(message.get().id())));
     };
+  }
+
+  /// Returns the erasure of a deleted account that is not erased yet, or else of `other`.
+  private Request erasure(long other, long room) {
+    ChatState chat = connection.orElseThrow().process.disk().chat();
+    long account =
+        Stream.generate(() -> world.knownIds().anyAccount(random).orElse(other))
+            .limit(8)
+            .filter(id -> chat.account(id).filter(one -> one.isDeleted() && !one.isErased()).isPresent())
+            .findFirst()
+            .orElse(other);
+    return request(
+        0, "erase", key -> time -> new Command.EraseAccount(time, key, account, List.of(room), true));
   }
 
   /// Marks a message as read or seen, or mutes its thread.

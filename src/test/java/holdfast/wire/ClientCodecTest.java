@@ -415,7 +415,7 @@ class ClientCodecTest {
             false),
         new OkPayload.Retention(7, Optional.of("restore"), Optional.of(5L), 3),
         new OkPayload.History(List.of(), false, Optional.empty(), 4),
-        new OkPayload.RemovedMessages("anna", 3, Optional.of("next")),
+        new OkPayload.RemovedMessages("anna", 3, Optional.of("next"), 0, false),
         new OkPayload.Checked(
             1_012,
             1_000,

@@ -199,6 +199,7 @@ public class CommandCodecTest {
         new Command.SetRetention(TIME, BY_OPERATOR, 604_800_000),
         new Command.SetSsoRequired(TIME, BY_OPERATOR, true),
         new Command.SetSsoExempt(TIME, BY_OPERATOR, 7, false),
+        new Command.EraseAccount(TIME, BY_OPERATOR, 7, List.of(3L), true),
         new Command.SetExternal(TIME, BY_OPERATOR, 7, false),
         new Command.SetInviteCode(TIME, BY_OPERATOR, new Digest(1, 2), 0, 1, 7, List.of(3L, 4L)),
         new Command.SetReadOnly(TIME, BY_OPERATOR, true));

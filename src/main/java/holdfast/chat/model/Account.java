@@ -203,13 +203,18 @@ public record Account(
 
   /// Returns whether the account belonged to a guest who has left.
   public boolean isFormerGuest() {
-    return username.indexOf(FORMER_GUEST_SEPARATOR) >= 0;
+    return username.indexOf(FORMER_GUEST_SEPARATOR) >= 0 && !isErased();
+  }
+
+  /// Returns whether the account was deleted with everything that it wrote, and has lost its name.
+  public boolean isErased() {
+    return ErasedName.matches(username);
   }
 
   /// Returns the username without the suffix that [#nameAfterLeaving] adds.
   public static String originalName(String username) {
     int end = username.indexOf(FORMER_GUEST_SEPARATOR);
-    return end < 0 ? username : username.substring(0, end);
+    return end < 0 || ErasedName.matches(username) ? username : username.substring(0, end);
   }
 
   public boolean isDisabled() {

@@ -62,6 +62,8 @@ public record AdminAction(
     DELETE_ROOM,
     /// An account was deleted. `detail` is `with messages` if its messages were to go, too.
     DELETE_ACCOUNT,
+    /// A deleted account lost its name, which is in `detail`.
+    ERASE_ACCOUNT,
     /// `account` became an owner of `room`, because an owner was disabled, deleted or made
     /// external. Never stored.
     PROMOTE_OWNER

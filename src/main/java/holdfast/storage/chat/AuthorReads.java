@@ -1,5 +1,11 @@
 package holdfast.storage.chat;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
 import holdfast.chat.model.ConversationId;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
@@ -17,19 +23,38 @@ public final class AuthorReads {
   private static final int FOUND_MAX = 60;
 
   private final Sqlite main;
+  private final ChatRows rows;
 
   /// A message that has not been deleted.
   ///
   /// @param isOwn whether the account wrote it, rather than reacted to it
-  public record Written(long id, ConversationId conversation, boolean isOwn) {}
+  /// @param isHeld whether its room is on hold
+  public record Written(long id, ConversationId conversation, boolean isOwn, boolean isHeld) {}
 
   /// The result of one call.
   ///
   /// @param next the id after which the scan continues, or empty if it has reached the end
-  public record Step(List<Written> messages, Optional<Long> next) {}
+  public record Step(List<Written> messages, Optional<Long> next) {
+    /// Returns the ids of the messages that are not on hold, by their conversation.
+    public Map<ConversationId, List<Long>> removable() {
+      return messages.stream()
+          .filter(message -> !message.isHeld())
+          .collect(groupingBy(Written::conversation, LinkedHashMap::new, mapping(Written::id, toList())));
+    }
+
+    public boolean hasHeld() {
+      return messages.stream().anyMatch(Written::isHeld);
+    }
+
+    /// Counts the account's own messages that are on hold, or those that are not.
+    public long countOwn(boolean isHeld) {
+      return messages.stream().filter(one -> one.isOwn() && one.isHeld() == isHeld).count();
+    }
+  }
 
   public AuthorReads(Sqlite main) {
     this.main = main;
+    this.rows = new ChatRows(main);
   }
 
   /// Returns the next messages of `account` after the id `after`. There may be none in a step.
@@ -55,11 +80,25 @@ public final class AuthorReads {
                 ORDER BY 1 LIMIT ?4
                 """)
             .with(after, end.orElse(Long.MAX_VALUE), account, FOUND_MAX)
-            .list(row ->
-                new Written(
-                    row.getLong(1),
-                    new ConversationId(row.getLong(2), row.getLong(3)),
-                    row.getBoolean(4)));
+            .list(row -> {
+              ConversationId in = new ConversationId(row.getLong(2), row.getLong(3));
+              return new Written(row.getLong(1), in, row.getBoolean(4), rows.isOnHold(in));
+            });
     return new Step(found, found.size() == FOUND_MAX ? Optional.of(found.getLast().id()) : end);
+  }
+
+  /// Returns the open rooms whose topic or title may be from the account, and the groups that it
+  /// has been in. Those on hold come first. Requires schema version 6.
+  public List<Long> roomsWithTexts(long account) {
+    return main.query(
+            """
+            SELECT id FROM room WHERE closed = 0 AND id IN (
+              SELECT room FROM room_event e WHERE account = ? AND (
+                change IN ('CREATED', 'TOPIC', 'TITLE') OR change IN ('JOINED', 'LEFT')
+                  AND EXISTS (SELECT 1 FROM room_option o WHERE o.room = e.room AND is_group)))
+            ORDER BY on_hold DESC, id
+            """)
+        .with(account)
+        .list(row -> row.getLong(1));
   }
 }

@@ -1,5 +1,6 @@
 package holdfast.storage.chat;
 
+import holdfast.chat.model.ErasedName;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AccountKind;
@@ -27,8 +28,17 @@ public final class ListReads {
 
   private static final Pattern STARS = Pattern.compile("\\*+");
 
-  /// An SQL condition that selects the announcements that have not expired.
-  static final String ANNOUNCEMENT_ACTIVE = "(until = 0 OR until > (SELECT time FROM state))";
+  /// An SQL condition that selects the announcements of erased administrators. Only the audit log
+  /// records the author.
+  static final String ANNOUNCEMENT_ERASED =
+      "EXISTS (SELECT 1 FROM admin_action x CROSS JOIN account a ON a.id = x.by"
+          + " WHERE x.id = announcement.id AND a.username GLOB '"
+          + ErasedName.PREFIX
+          + "*')";
+
+  /// An SQL condition that selects the announcements that are neither expired nor erased.
+  static final String ANNOUNCEMENT_ACTIVE =
+      "(until = 0 OR until > (SELECT time FROM state)) AND NOT " + ANNOUNCEMENT_ERASED;
 
   private static final String HAS_REAL_NAME =
       "id IN (SELECT account FROM profile WHERE instr(folded, ?6) > 0)";

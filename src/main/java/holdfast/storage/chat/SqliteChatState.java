@@ -294,8 +294,8 @@ public final class SqliteChatState implements ChatState {
     removeBlocksAgainst(account);
   }
 
-  /// Removes other accounts' blocks against this account.
-  private void removeBlocksAgainst(long account) {
+  @Override
+  public void removeBlocksAgainst(long account) {
     main.query("DELETE FROM block WHERE blocked = ?").with(account).update();
   }
 
@@ -559,6 +559,14 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public boolean isAnnouncementErased(long id) {
+    return count(
+            "SELECT count(*) FROM announcement WHERE id = ? AND " + ListReads.ANNOUNCEMENT_ERASED,
+            id)
+        > 0;
+  }
+
+  @Override
   public void deleteAccount(long account, long time) {
     setPassword(account, "", time, 0);
     blockers.invalidate(account);
@@ -695,6 +703,15 @@ public final class SqliteChatState implements ChatState {
             .set(1, account)
             .set(2, prefix)
             .number());
+  }
+
+  @Override
+  public List<Long> accountsWithPreference(String name) {
+    return main.query(
+            "SELECT id FROM account a CROSS JOIN preference p ON p.account = a.id"
+                + " WHERE p.name = ? ORDER BY id")
+        .set(1, name)
+        .list(row -> row.getLong(1));
   }
 
   @Override
@@ -1143,6 +1160,17 @@ public final class SqliteChatState implements ChatState {
     return main.query(
             "SELECT account FROM room_event WHERE id = ?1 AND room = ?1 AND change = 'CREATED'")
         .with(room)
+        .first(row -> row.getLong(1));
+  }
+
+  @Override
+  public Optional<Long> lastChangeOfText(long room, ChatEvent.RoomChange text) {
+    // The first condition selects the index `text_event`.
+    return main.query(
+            "SELECT by FROM room_event WHERE change IN ('TOPIC', 'TITLE') AND room = ?1"
+                + " AND change = ?2 AND id > ?1 ORDER BY id DESC LIMIT 1")
+        .with(room)
+        .set(2, text.name())
         .first(row -> row.getLong(1));
   }
 
