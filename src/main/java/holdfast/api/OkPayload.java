@@ -395,7 +395,12 @@ public sealed interface OkPayload {
   /// @param next present unless all messages have been examined
   /// @param held the messages that stay, because their room is on hold
   /// @param erased whether the account has lost its name, which completes the erasure
-  record RemovedMessages(String username, long messages, Optional<String> next, @JsonInclude(NON_DEFAULT) long held, @JsonInclude(NON_DEFAULT) boolean erased)
+  record RemovedMessages(
+      String username,
+      long messages,
+      Optional<String> next,
+      @JsonInclude(NON_DEFAULT) long held,
+      @JsonInclude(NON_DEFAULT) boolean erased)
       implements OkPayload {}
 
   record Accounts(List<AccountState> accounts, boolean more) implements OkPayload {}
@@ -459,7 +464,10 @@ public sealed interface OkPayload {
       @JsonProperty("webhook")
       WEBHOOK,
       @JsonProperty("bot")
-      BOT
+      BOT,
+      /// A bot's password that the account has replaced as an administrator.
+      @JsonProperty("password")
+      PASSWORD
     }
   }
 

@@ -449,6 +449,9 @@ final class AccountRules {
       state.resetPassword(reset.account(), reset.passwordHash(), change.time());
     } else if (account.get().kind() == AccountKind.BOT) {
       state.setPassword(reset.account(), reset.passwordHash());
+      if (reset.request().account() != 0) {
+        state.setBotPasswordIssuer(reset.account(), reset.request().account());
+      }
     } else {
       return change.reject(
           RejectionCode.FORBIDDEN,
@@ -457,6 +460,15 @@ final class AccountRules {
     revokeTokens(change, reset.account(), change.id(), false);
     credentials.onPasswordReset(reset.account());
     return change.done();
+  }
+
+  /// Revokes the bots' passwords that end with a successful write, and their tokens.
+  void endBotPasswords(ChatChange change, Command.Write write) {
+    for (long bot : bots.endedPasswords(write)) {
+      String passwordHash = state.account(bot).orElseThrow().passwordHash();
+      state.resetPassword(bot, passwordHash, Account.RESET_REVOKED);
+      revokeTokens(change, bot, change.id(), false);
+    }
   }
 
   Outcome disable(ChatChange change, Command.DisableAccount disable) {

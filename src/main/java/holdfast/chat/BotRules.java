@@ -4,6 +4,7 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
+import java.util.List;
 import java.util.Optional;
 
 /// The rules for marking bots, and for who is responsible for them, from command version 6 on.
@@ -32,7 +33,33 @@ final class BotRules {
       state.setResponsible(
           change.id(),
           create.responsible() != 0 ? create.responsible() : create.request().account());
+      if (create.request().account() != 0) {
+        state.setBotPasswordIssuer(change.id(), ChatState.LASTING_PASSWORD);
+      }
     }
+  }
+
+  /// Returns the bots whose password ends with `write`, which has been applied. As with a one-time
+  /// password, an administrator must not know that of a privileged account, and one that they have
+  /// replaced ends with their role. A bot that they have created keeps running, as do the other
+  /// accounts that they have created.
+  List<Long> endedPasswords(Command.Write write) {
+    if (state.commandVersion() < Command.VERSION_1_6) {
+      return List.of();
+    }
+    return switch (write) {
+      case Command.SetAdministrator c when c.remove() -> state.botsWithPasswordFrom(c.account());
+      case Command.DisableAccount c when c.disabled() -> state.botsWithPasswordFrom(c.account());
+      case Command.RemoveAccount c -> state.botsWithPasswordFrom(c.account());
+      case Command.DeleteAccount c -> state.botsWithPasswordFrom(c.request().account());
+      case Command.SetAdministrator c -> ifKnownToAdministrator(c.account());
+      case Command.SetSsoExempt c when !c.remove() -> ifKnownToAdministrator(c.account());
+      case Command.Write _ -> List.of();
+    };
+  }
+
+  private List<Long> ifKnownToAdministrator(long account) {
+    return state.hasBotPasswordIssuer(account) ? List.of(account) : List.of();
   }
 
   /// @param actor the administrator, or 0 for an operator

@@ -52,6 +52,21 @@ public final class ChatMachine {
     requests.fill(into -> state.newestRequests(since, limits.requestsKept(), into));
   }
 
+  /// Migrates a restored state to command version 6, unless it has that version.
+  public static void upgradeOffline(ChatState state) {
+    if (state.commandVersion() < Command.VERSION_1_6) {
+      state.setCommandVersion(Command.VERSION_1_6);
+      new ChatRules(state, ChatLimits.defaults()).onVersionRaised();
+    }
+  }
+
+  /// Applies an operator's write to a restored state by its own rule alone: it is neither
+  /// deduplicated nor audited, and works in read-only mode. `id` is as in [#disableOffline].
+  public static Outcome applyOffline(ChatState state, long id, Command.Write write) {
+    return new ChatRules(state, ChatLimits.defaults())
+        .apply(new ChatChange(id, write.time()), 0, write);
+  }
+
   /// Disables an account in a restored state, which has no log and no valid login tokens yet.
   ///
   /// @param id an id after the last applied one. The caller must delete the events stored under it

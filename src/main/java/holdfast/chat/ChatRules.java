@@ -128,12 +128,14 @@ final class ChatRules {
             .or(() -> imports.checkLock(change, write))
             .orElseGet(() -> apply(change, actor, write));
     if (outcome instanceof Outcome.Done) {
+      accounts.endBotPasswords(change, write);
       administrators.record(change, write);
     }
     return outcome;
   }
 
-  private Outcome apply(ChatChange change, long actor, Command.Write write) {
+  /// Applies the command's own rule, without the checks that all writes share.
+  Outcome apply(ChatChange change, long actor, Command.Write write) {
     return switch (write) {
       case Command.Register register -> accounts.register(change, register);
       case Command.EnterAsGuest enter -> accounts.enterAsGuest(change, enter);

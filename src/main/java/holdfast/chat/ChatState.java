@@ -169,6 +169,19 @@ public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
   /// Sets who is responsible for a bot, or 0. Requires command version 6.
   void setResponsible(long bot, long responsible);
 
+  /// The issuer of a bot's password that an administrator knows, but that outlasts their role.
+  long LASTING_PASSWORD = -1;
+
+  /// Records that an administrator knows a bot's password, until that changes. Requires command
+  /// version 6.
+  ///
+  /// @param issuer the administrator with whose role the password ends, or [#LASTING_PASSWORD]
+  void setBotPasswordIssuer(long bot, long issuer);
+
+  /// Returns whether [#setBotPasswordIssuer] applies to the account's password. Requires command
+  /// version 6.
+  boolean hasBotPasswordIssuer(long account);
+
   /// Clears the account's `uninvited` flag. Called when an operator has admitted the user, or the
   /// user has redeemed an invitation.
   void setInvited(long account);

@@ -18,8 +18,8 @@ import java.util.Optional;
 /// messages and reactions. It removes the account's topics and titles, and gives it an
 /// [ErasedName]. Rows refer to accounts by id, so that takes the name out of every response.
 ///
-/// Reasons, past reactions and announcements are in append-only rows. They are withheld from clients
-/// once their author has an erased name: see `EventEncoder`, `ErasedTexts` and `ListReads`.
+/// Reasons, past reactions and announcements are in append-only rows. They are withheld from
+/// clients once their author has an erased name: see `EventEncoder`, `ErasedTexts` and `ListReads`.
 final class ErasureRules {
   private final ChatState state;
   private final RoomSettingRules settings;

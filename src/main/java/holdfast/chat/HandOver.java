@@ -67,6 +67,14 @@ public record HandOver(
     return state.commandVersion() < Command.VERSION_1_6 ? List.of() : state.botsOf(account);
   }
 
+  /// Returns the bots whose password the account has replaced as an administrator. Those passwords
+  /// end, unless there is a successor.
+  public List<Long> botPasswords() {
+    return state.commandVersion() < Command.VERSION_1_6
+        ? List.of()
+        : state.botsWithPasswordFrom(account);
+  }
+
   private RoomTransfer owned(RoomMember member) {
     long room = member.room();
     RoomOwnership ownership = RoomOwnership.of(state);

@@ -81,6 +81,9 @@ final class HandOverRules {
     }
     List<Long> bots = handOver.bots();
     bots.forEach(bot -> state.setResponsible(bot, successor));
+    handOver
+        .botPasswords()
+        .forEach(bot -> state.setBotPasswordIssuer(bot, ChatState.LASTING_PASSWORD));
     return !transfers.isEmpty() || !bots.isEmpty();
   }
 

@@ -23,6 +23,10 @@ public interface OwnershipState {
   /// Requires command version 6.
   List<Long> botsOf(long account);
 
+  /// Returns the bots whose password ends with the role of this administrator, in ascending order.
+  /// Requires command version 6.
+  List<Long> botsWithPasswordFrom(long administrator);
+
   Optional<Room> room(long id);
 
   /// Returns the room's title, and who may post in it. Called for every message.

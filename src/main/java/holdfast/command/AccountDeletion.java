@@ -16,7 +16,9 @@ final class AccountDeletion {
   @Parameters(paramLabel = "NAME")
   private String name = "";
 
-  @Option(names = "--messages", description = "Also erase its name and everything that it wrote, except in rooms on hold.")
+  @Option(
+      names = "--messages",
+      description = "Also erase its name and everything that it wrote, except in rooms on hold.")
   private boolean withMessages;
 
   @Option(
@@ -50,7 +52,8 @@ final class AccountDeletion {
     }
     handOver.lines(withRooms).forEach(command::printLine);
     if (withMessages && written.held() > 0) {
-      command.printLine("in rooms on hold, and not to be deleted: " + TextTable.count(written.held(), "message"));
+      command.printLine(
+          "in rooms on hold, and not to be deleted: " + TextTable.count(written.held(), "message"));
     }
     String what =
         withMessages
@@ -85,7 +88,8 @@ final class AccountDeletion {
         result.held() > 0
             ? "%s stayed in rooms on hold, and the account keeps its name. After the hold, %s"
                 .formatted(TextTable.count(result.held(), "message"), repeat)
-            : "the account keeps its name, because a room on hold has a reaction, topic or title of it, or because a server has not been upgraded. After that, " + repeat);
+            : "the account keeps its name, because a room on hold has a reaction, topic or title of it, or because a server has not been upgraded. After that, "
+                + repeat);
   }
 
   /// Counts or deletes all messages of the account, and returns their total.

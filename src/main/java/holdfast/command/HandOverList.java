@@ -42,8 +42,11 @@ record HandOverList(String username, List<HandOverItem> items) {
 
   /// Returns whether anything passes on or ends, which enabling the account does not undo.
   boolean hasLastingEffect() {
-    return items.stream()
-        .anyMatch(item -> item.to().isPresent() || item.type() == HandOverItem.Type.WEBHOOK);
+    return items.stream().anyMatch(item -> item.to().isPresent() || isSecret(item));
+  }
+
+  private static boolean isSecret(HandOverItem item) {
+    return item.type() == HandOverItem.Type.WEBHOOK || item.type() == HandOverItem.Type.PASSWORD;
   }
 
   /// Returns a line for each item, without advice about a successor.
@@ -67,8 +70,8 @@ record HandOverList(String username, List<HandOverItem> items) {
         continue;
       }
       lines.add("  " + subject(item) + " " + outcome(item));
-      boolean ends = item.type() == HandOverItem.Type.WEBHOOK && item.to().isEmpty();
-      hasEndingWebhook |= ends;
+      boolean ends = isSecret(item) && item.to().isEmpty();
+      hasEndingWebhook |= ends && item.type() == HandOverItem.Type.WEBHOOK;
       hasKnownSecret |= item.type() != HandOverItem.Type.ROOM && !ends;
     }
     if (hasEndingWebhook) {
@@ -76,7 +79,7 @@ record HandOverList(String username, List<HandOverItem> items) {
     }
     if (hasKnownSecret) {
       lines.add(
-          "%s may know the URLs and passwords that stay valid. Replace a webhook in its room's panel, and a password with `user reset NAME --bot`."
+          "%s may know the URLs and passwords that stay valid. The new owner can choose Replace beside a webhook in its room's panel. Replace a password with `user reset NAME --bot`."
               .formatted(username));
     }
     return lines;
@@ -93,6 +96,7 @@ record HandOverList(String username, List<HandOverItem> items) {
       case WEBHOOK ->
           "webhook %s in %s".formatted(item.username().orElseThrow(), item.room().orElseThrow());
       case BOT -> "bot " + item.username().orElseThrow();
+      case PASSWORD -> "the password of " + item.username().orElseThrow();
     };
   }
 
@@ -102,6 +106,7 @@ record HandOverList(String username, List<HandOverItem> items) {
           case ROOM -> item.shared() ? "keeps its other owners" : "is left without an owner";
           case WEBHOOK -> "stops for good";
           case BOT -> "keeps running, without a responsible person";
+          case PASSWORD -> "ends, and the bot stops until `user reset NAME --bot`";
         };
     return item.to().map(name -> "goes to " + name).orElse(otherwise)
         + (item.messages().isPresent() ? "; --rooms deletes it" : "");

@@ -353,7 +353,7 @@ final class UserCommand extends ConfiguredCommand {
         request,
         request.username()
             + (remove
-                ? " is no longer an administrator"
+                ? " is no longer an administrator. Any bot whose password they replaced needs a new one: `user reset NAME --bot`"
                 : " is an administrator; after a reload, their web client shows Administration"));
   }
 

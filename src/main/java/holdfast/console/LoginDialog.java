@@ -322,8 +322,19 @@ final class LoginDialog {
     return signIn("password: ", this::delete).filter(Result.NoInput.class::isInstance);
   }
 
+  private boolean isStillWanted() {
+    output.info("An operator can hand them to a successor instead. Type yes to delete anyway.");
+    return screen.readLine("delete: ").map(String::strip).filter("yes"::equals).isPresent();
+  }
+
   private void delete(String password) {
     try {
+      List<String> affected = OwnIntegrations.describe(client, name);
+      affected.forEach(output::info);
+      if (!affected.isEmpty() && screen.echoes() && !isStillWanted()) {
+        output.info("Cancelled: nothing was deleted.");
+        return;
+      }
       Optional<List<String>> rooms =
           screen.echoes()
               ? new SolitaryRooms(screen, output, client).choose()

@@ -16,6 +16,12 @@ public final class AccessReport {
               + String.join(
                   ", ", changes.lockouts().stream().map(AccessChanges.Lockout::username).toList()));
     }
+    for (AccessChanges.Repeated change : AccessChanges.Repeated.values()) {
+      List<String> names = changes.repeated().get(change);
+      if (!names.isEmpty()) {
+        lines.add(heading(change) + ": " + String.join(", ", names));
+      }
+    }
     for (AccessChanges.Kind kind : AccessChanges.Kind.values()) {
       if (changes.regained().containsKey(kind)) {
         lines.add(heading(kind) + ": " + String.join(", ", changes.regained().get(kind)));
@@ -26,8 +32,17 @@ public final class AccessReport {
                 ? "this machine's data ends at %s. Repeat any later changes"
                     .formatted(HumanUnits.utc(changes.knownUntil().getAsLong()))
                 : "this machine has no readable, later data of that cluster to compare with. Repeat any later changes")
-            + " that keep people out or remove text: disabled or deleted accounts, changed passwords, revoked invite codes and webhooks, bans, rooms made private, and deleted rooms and messages");
+            + " that keep people out or remove text: disabled, deleted, erased or external accounts, changed passwords, revoked invite codes and webhooks, bans, rooms made private, and deleted rooms and messages");
     return lines;
+  }
+
+  private static String heading(AccessChanges.Repeated change) {
+    return switch (change) {
+      case ERASED ->
+          "erased since, and erased again, except in rooms on hold (to get them back, restore on a machine without the later data)";
+      case EXTERNAL -> "made external since, and restored as external";
+      case BOT -> "marked as bots since, and restored as bots";
+    };
   }
 
   private static String heading(AccessChanges.Kind kind) {
@@ -39,7 +54,6 @@ public final class AccessReport {
       case ADMINISTRATOR ->
           "former administrators who get the role back (`user admin NAME --remove`)";
       case PRIVATE_ROOM -> "former members who are back in private rooms";
-      case EXTERNAL -> "external accounts that become ordinary again (`user external NAME`)";
       case BAN -> "bans that are lifted";
       case SETTING -> "settings that become less strict again";
       case PUBLIC_ROOM -> "rooms that were made private, and are public again";

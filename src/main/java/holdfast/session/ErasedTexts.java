@@ -31,8 +31,9 @@ final class ErasedTexts {
   }
 
   /// Returns `missed` with the current message text in each edit. Omits the edits of deleted
-  /// messages, all events about expired messages, replaced topics and titles, and erased announcements. `MessageSent`
-  /// events need no change, because `RecentEvents.revise` updates them.
+  /// messages, all events about expired messages, replaced topics and titles, and erased
+  /// announcements. `MessageSent` events need no change, because `RecentEvents.revise` updates
+  /// them.
   ///
   /// @param missed the events up to the last applied command, oldest first
   static List<ChatEvent> removeFrom(List<ChatEvent> missed, ChatState state) {

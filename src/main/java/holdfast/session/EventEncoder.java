@@ -1,6 +1,5 @@
 package holdfast.session;
 
-import holdfast.chat.model.ErasedName;
 import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
 import holdfast.api.RoomRoles;
@@ -19,6 +18,7 @@ import holdfast.chat.RoomChangeDetail.Reason;
 import holdfast.chat.RoomChangeDetail.RoomDeleted;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.ErasedName;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -87,7 +87,8 @@ public final class EventEncoder {
                   conversationName(d.conversation(), receiver),
                   d.seqs(),
                   Account.originalName(accountName.apply(d.account())),
-                  Optional.of(d.reason()).filter(reason -> !reason.isEmpty() && !isErased(d.account())),
+                  Optional.of(d.reason())
+                      .filter(reason -> !reason.isEmpty() && !isErased(d.account())),
                   d.hidden(),
                   cursor));
       case ChatEvent.Expired e ->
@@ -165,7 +166,9 @@ public final class EventEncoder {
         /* guest= */ isGuest.test(changed.by()),
         /* deleted= */ changed.detail() instanceof RoomDeleted,
         /* external= */ changed.detail() instanceof RoomChangeDetail.External,
-        /* reason= */ detail(changed, Reason.class).map(Reason::text).filter(_ -> !isErased(changed.by())),
+        /* reason= */ detail(changed, Reason.class)
+            .map(Reason::text)
+            .filter(_ -> !isErased(changed.by())),
         /* time= */ Optional.of(changed.time()).filter(time -> time > 0),
         /* cursor= */ cursor);
   }

@@ -464,7 +464,7 @@ public final class SessionRegistry implements LocalClients {
           : "this account was deleted";
     }
     return switch (cause) {
-      case Command.DisableAccount _ -> Account.DISABLED;
+      case Command.DisableAccount c when c.account() == revoked.account() -> Account.DISABLED;
       case Command.ResetPassword _ ->
           "an administrator or operator has reset the password of this account;"
               + " sign in with the one-time password";

@@ -101,6 +101,7 @@ public final class MemoryChatState implements ChatState {
   private final Map<Long, Long> creators = new HashMap<>();
   private final Map<FormerName, Rename> formerNames = new HashMap<>();
   private final Map<Long, Long> responsibles = new HashMap<>();
+  private final Map<Long, PasswordIssuer> passwordIssuers = new HashMap<>();
   private final Map<Long, Long> archivers = new HashMap<>();
   private final Map<Long, Optional<Room.Keeper>> keepers = new HashMap<>();
   private final Map<Long, Boolean> guestsOnly = new HashMap<>();
@@ -448,6 +449,29 @@ public final class MemoryChatState implements ChatState {
     put(responsibles, bot, responsible);
   }
 
+  /// The issuer of the password that the account had then.
+  private record PasswordIssuer(long issuer, String passwordHash) {}
+
+  @Override
+  public void setBotPasswordIssuer(long bot, long issuer) {
+    put(passwordIssuers, bot, new PasswordIssuer(issuer, active(bot).passwordHash()));
+  }
+
+  @Override
+  public boolean hasBotPasswordIssuer(long account) {
+    return passwordIssuers.containsKey(account)
+        && passwordIssuers.get(account).passwordHash().equals(accounts.get(account).passwordHash());
+  }
+
+  @Override
+  public List<Long> botsWithPasswordFrom(long administrator) {
+    return passwordIssuers.keySet().stream()
+        .filter(bot -> passwordIssuers.get(bot).issuer() == administrator)
+        .filter(this::hasBotPasswordIssuer)
+        .sorted()
+        .toList();
+  }
+
   @Override
   public List<Long> botsOf(long account) {
     return responsibles.keySet().stream()
@@ -558,6 +582,9 @@ public final class MemoryChatState implements ChatState {
 
   @Override
   public void resetPassword(long account, String passwordHash, long reset) {
+    if (passwordIssuers.containsKey(account)) {
+      remove(passwordIssuers, account);
+    }
     Account old = active(account);
     change(old, passwordHash, old.generation(), old.lastSeen(), old.disabled(), reset);
   }

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /// Tests the hand-over of an account's rooms, webhooks and bots, and the management of bots.
@@ -172,6 +174,53 @@ final class HandOverTest {
       quitter.ok("LEAVE_ROOM", "{'room':'#notes'}");
       assertMentions(run(0, "user delete quitter --rooms --yes"), "#notes", "1 message");
       assertEquals(0, operator.ok("ALL_ROOMS", "{'pattern':'notes'}").path("rooms").size());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a, user admin %s --remove, true, false",
+    "b, user disable %s, true, false",
+    "c, user delete %s --yes, true, false",
+    "d, user disable %s --successor heir-d, true, true",
+    "e, user admin %s --remove, false, true",
+    "f, user admin bot-f, false, false",
+    "g, user exempt bot-g, true, false"
+  })
+  void aBotsPasswordEndsLikeAOneTimePassword(
+      String id, String command, boolean isReplaced, boolean stays) throws Exception {
+    String credentials = "{'username':'bot-%s','password':'kibomu-refina'}".formatted(id);
+    String asBot = credentials.replace("}", ",'bot':true}");
+    servers.register("heir-" + id);
+    try (RawClient chief = administrator("chief-" + id);
+        RawClient bot = servers.client(1)) {
+      chief.ok("CREATE_ACCOUNT", asBot);
+      if (isReplaced) {
+        chief.ok("RESET_PASSWORD", asBot);
+      }
+      bot.ok("LOGIN", credentials);
+
+      run(0, command.replace("%s", "chief-" + id));
+
+      assertEquals(stays, RawClient.isOk(bot.ask("SESSIONS", "{}")));
+      assertEquals(stays, RawClient.isOk(bot.ask("LOGIN", credentials)));
+    }
+  }
+
+  @Test
+  void aUserCanPreviewOnlyTheirOwnDeletion() throws Exception {
+    try (RawClient quitter = user("own-quitter");
+        RawClient other = user("own-other")) {
+      roomWithWebhook(quitter, "#own-alerts", true);
+      run(0, "user create own-bot --bot --responsible own-quitter");
+      String own = "{'username':'own-quitter'}";
+
+      assertEquals(
+          List.of("room", "webhook", "bot"),
+          quitter.ok("PREVIEW_HAND_OVER", own).path("items").findValuesAsString("type"));
+      other.error("FORBIDDEN", "PREVIEW_HAND_OVER", own);
+      quitter.error(
+          "FORBIDDEN", "PREVIEW_HAND_OVER", own.replace("}", ",'successor':'own-other'}"));
     }
   }
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
 
 /// Tests who gets in after a restore, and what `restore` says about it.
 @Tag("slow")
@@ -139,6 +140,36 @@ final class RestoredAccessTest {
   }
 
   @Test
+  void externalAccountsBotsAndSuccessorsStay() throws Exception {
+    owner("leaver").close();
+    for (String name : List.of("heir", "robot", "contractor")) {
+      servers.register(name);
+    }
+    run("user", "admin", "contractor");
+    String backup = backUp("monday");
+    run("user", "admin", "contractor", "--remove");
+    run("user", "external", "contractor", "--yes");
+    run("user", "bot", "robot", "--responsible", "leaver");
+    run("user", "disable", "leaver", "--successor", "heir", "--yes");
+
+    String printed = restore(backup);
+
+    assertTrue(line(printed, "external").endsWith(": contractor"), printed);
+    assertFalse(printed.contains("get the role back"), printed);
+    try (RawClient heir = servers.client(1);
+        RawClient operator = servers.operator(1)) {
+      heir.ok("POST_WEBHOOK", POST);
+      heir.ok("LOGIN", credentials("heir"));
+      assertEquals("heir", heir.ok("WEBHOOKS", "{'room':'#ops'}").at("/webhooks/0/by").asString());
+      JsonNode accounts = operator.ok("ACCOUNTS", "{}");
+      assertEquals(List.of("external", "bot"), accounts.findValuesAsString("kind"));
+      assertEquals(List.of("heir"), accounts.findValuesAsString("responsible"));
+      assertEquals(List.of(), accounts.findValuesAsString("administrator"));
+    }
+    run("check");
+  }
+
+  @Test
   void accessThatReturnsIsListed() throws Exception {
     String backup;
     try (RawClient anna = owner("anna");
@@ -193,7 +224,8 @@ final class RestoredAccessTest {
 
     String printed = restore(backup);
 
-    assertTrue(line(printed, "by sender").endsWith(": anna (1), leaver (2)"), printed);
+    assertTrue(line(printed, "by sender").endsWith(": anna (1)"), printed);
+    assertTrue(line(printed, "erased again").endsWith(": leaver"), printed);
     assertTrue(line(printed, "public again").endsWith(": #hidden"), printed);
     assertTrue(line(printed, "room delete").endsWith(": #dropped"), printed);
     Facts.assertMentions(line(printed, "settings"), "retention", "off", "30");

@@ -1,10 +1,9 @@
 package holdfast.simulation;
 
-import java.util.stream.Stream;
-import holdfast.chat.ChatState;
 import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.service.RequestRejectedException;
+import holdfast.chat.ChatState;
 import holdfast.chat.Command;
 import holdfast.chat.TestCommands;
 import holdfast.chat.model.Account;
@@ -29,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /// A simulated chat client. It signs up, and then sends ordered writes through any server, with a
 /// few in flight at a time. If the server fails or times out, it retries the writes in flight on
@@ -574,11 +574,12 @@ final class Client {
       }
       case 1 -> request(0, "remove-room", key -> time -> new Command.RemoveRoom(time, key, room));
       case 2 ->
-          hasVersion(Command.VERSION_1_6) && random.nextBoolean() ? erasure(other, room) :
-          request(
-              0,
-              "remove-account",
-              key -> time -> new Command.RemoveAccount(time, key, other, List.of(room), true));
+          hasVersion(Command.VERSION_1_6) && random.nextBoolean()
+              ? erasure(other, room)
+              : request(
+                  0,
+                  "remove-account",
+                  key -> time -> new Command.RemoveAccount(time, key, other, List.of(room), true));
       default ->
           request(
               0,
@@ -600,11 +601,14 @@ final class Client {
     long account =
         Stream.generate(() -> world.knownIds().anyAccount(random).orElse(other))
             .limit(8)
-            .filter(id -> chat.account(id).filter(one -> one.isDeleted() && !one.isErased()).isPresent())
+            .filter(id ->
+                chat.account(id).filter(one -> one.isDeleted() && !one.isErased()).isPresent())
             .findFirst()
             .orElse(other);
     return request(
-        0, "erase", key -> time -> new Command.EraseAccount(time, key, account, List.of(room), true));
+        0,
+        "erase",
+        key -> time -> new Command.EraseAccount(time, key, account, List.of(room), true));
   }
 
   /// Marks a message as read or seen, or mutes its thread.

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import holdfast.chat.Command;
 import holdfast.cluster.ServerProcesses;
 import holdfast.cluster.Writer;
+import holdfast.config.ConfigException;
 import holdfast.protocol.RawClient;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.Sqlite;
@@ -33,8 +34,9 @@ final class ChangedRules {
       List.of(
           new Rule("a stale edit", Command.VERSION_1_5, this::editStaleText, "OK", "CONFLICT"),
           new Rule("a stale list", Command.VERSION_1_5, this::addToList, "carol", "bob carol"),
+          new Rule("a room that was left", Command.VERSION_1_5, this::rejoin, "NO_SUCH_ROOM", "OK"),
           new Rule(
-              "a room that was left", Command.VERSION_1_5, this::rejoin, "NO_SUCH_ROOM", "OK"));
+              "a disabled heir", Command.VERSION_1_6, this::leaveToDisabled, "member", "owner"));
 
   private final ServerProcesses servers;
   private final String token;
@@ -44,9 +46,16 @@ final class ChangedRules {
   /// @param servers a cluster in which every server runs the older release
   ChangedRules(ServerProcesses servers) throws IOException {
     this.servers = servers;
-    try (RawClient client = RawClient.connect(servers.clientPort(1))) {
+    try (RawClient client = RawClient.connect(servers.clientPort(1));
+        RawClient operator = servers.operator(1)) {
       client.ok("REGISTER", CREDENTIALS, "'ack':'all'");
       token = client.ok("LOGIN", CREDENTIALS).path("token").asString();
+      for (String name : List.of("asleep", "awake")) {
+        client.ok("REGISTER", CREDENTIALS.replace("leaver", name), "'ack':'all'");
+      }
+      operator.ok("DISABLE_ACCOUNT", "{'username':'asleep'}");
+    } catch (ConfigException e) {
+      throw new IOException(e);
     }
     // A signed-in account shows that the first election, which sets the version, is over.
     oldVersion = commandVersion(1);
@@ -113,6 +122,22 @@ final class ChangedRules {
     String payload = "{'room':'%s'}".formatted(createRoom(number));
     ok(number, "LEAVE_ROOM", payload);
     return result(ask(number, "JOIN_ROOM", payload));
+  }
+
+  /// Steps down in a group whose oldest other member is disabled, and returns the role of the
+  /// active one.
+  private String leaveToDisabled(int number) throws InterruptedException {
+    String room = "'room':'#group%d'".formatted(++rooms);
+    ok(number, "CREATE_GROUP", "{%s,'title':'x','usernames':['asleep','awake']}".formatted(room));
+    ok(number, "SET_ROLE", "{%s,'username':'leaver','role':'member'}".formatted(room));
+    return ok(number, "MEMBERS", "{%s}".formatted(room))
+        .path("members")
+        .valueStream()
+        .filter(member -> member.path("username").asString().equals("awake"))
+        .findFirst()
+        .orElseThrow()
+        .path("role")
+        .asString();
   }
 
   private JsonNode ok(int number, String type, String payload) throws InterruptedException {

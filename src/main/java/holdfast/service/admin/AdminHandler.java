@@ -137,6 +137,10 @@ public final class AdminHandler {
           request,
           () -> dispatch(connection, UserRequests.OPERATOR, request));
     }
+    if (request instanceof UserAdmin.PreviewHandOver preview
+        && connection.login().filter(own -> handOvers.isOwn(own, preview)).isPresent()) {
+      return handOvers.preview(RequestGate.requireLogin(connection).account(), preview);
+    }
     Login login = requireAdministrator(connection, request);
     return AuditLog.runAndLog(
         connection,

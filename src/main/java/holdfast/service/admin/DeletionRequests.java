@@ -1,13 +1,8 @@
 package holdfast.service.admin;
 
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.mapping;
-import static java.util.stream.Collectors.toList;
-
 import holdfast.api.ErasureToken;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
-import holdfast.api.SearchToken;
 import holdfast.api.UserAdmin;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
@@ -19,15 +14,14 @@ import holdfast.service.write.WriteHandler;
 import holdfast.session.ClientConnection;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.AuthorReads;
-import holdfast.storage.chat.AuthorReads.Written;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.RoomReads;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Shows operators and administrators what a deletion would remove, and erases a deleted
-/// account. Thread-safe; blocks the calling virtual thread.
+/// Shows operators and administrators what a deletion would remove, and erases a deleted account.
+/// Thread-safe; blocks the calling virtual thread.
 final class DeletionRequests {
   /// The maximum number of rooms in one `Command.EraseAccount`.
   private static final int ROOMS_PER_COMMAND = 1_000;
@@ -91,7 +85,11 @@ final class DeletionRequests {
       for (Map.Entry<ConversationId, List<Long>> entry : step.removable().entrySet()) {
         Command.Write command =
             new Command.RemoveMessages(
-                WriteHandler.UNSTAMPED, newKey(request), author.id(), entry.getKey(), entry.getValue());
+                WriteHandler.UNSTAMPED,
+                newKey(request),
+                author.id(),
+                entry.getKey(),
+                entry.getValue());
         writes.submitAndWait(connection, command).orThrow();
       }
       isErased = step.next().isEmpty() && erase(connection, request, author, hasHeld);
@@ -117,7 +115,10 @@ final class DeletionRequests {
   /// Erases the account's topics and titles, and its name unless a hold keeps something of it.
   /// Returns whether the name is gone.
   private boolean erase(
-      ClientConnection connection, UserAdmin.RemoveMessages request, Account author, boolean hasHeld)
+      ClientConnection connection,
+      UserAdmin.RemoveMessages request,
+      Account author,
+      boolean hasHeld)
       throws RequestRejectedException, InterruptedException {
     if (!author.isDeleted()
         || reads.run(view -> view.ownership().commandVersion()) < Command.VERSION_1_6) {
@@ -125,7 +126,9 @@ final class DeletionRequests {
     }
     List<Long> rooms = reads.run(view -> view.authors().roomsWithTexts(author.id()));
     // The first rooms go last, because those on hold decide whether the name stays.
-    for (int start = rooms.size() / ROOMS_PER_COMMAND * ROOMS_PER_COMMAND; start >= 0; start -= ROOMS_PER_COMMAND) {
+    for (int start = rooms.size() / ROOMS_PER_COMMAND * ROOMS_PER_COMMAND;
+        start >= 0;
+        start -= ROOMS_PER_COMMAND) {
       Command.Write command =
           new Command.EraseAccount(
               WriteHandler.UNSTAMPED,

@@ -13,6 +13,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Webhook;
 import holdfast.node.ReadConsistency;
 import holdfast.service.request.NameResolver;
+import holdfast.session.Login;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.ReadView;
 import java.util.ArrayList;
@@ -34,15 +35,26 @@ final class HandOverRequests {
     this.names = names;
   }
 
+  /// Returns whether a user asks what deleting their own account would do, which needs no role.
+  boolean isOwn(Login login, UserAdmin.PreviewHandOver request) {
+    return request.successor().isEmpty()
+        && reads
+            .accountNamed(request.username())
+            .filter(named -> named.id() == login.account() && !named.isExternal())
+            .isPresent();
+  }
+
   /// Returns a page of the preview. The read is linearizable.
   ///
-  /// @param by the administrator's account, or `UserRequests.OPERATOR`
+  /// @param by the administrator, the account itself, or `UserRequests.OPERATOR`
   OkPayload preview(long by, UserAdmin.PreviewHandOver request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     long account = names.account(request.username());
     long successor = AdminCommands.accountOrNone(names, request.successor());
-    if (by != UserRequests.OPERATOR && reads.run(view -> view.rows().isAdministrator(account))) {
+    if (by != UserRequests.OPERATOR
+        && (by != account || successor != 0)
+        && reads.run(view -> view.rows().isAdministrator(account))) {
       throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.IS_ADMINISTRATOR);
     }
     if (successor != 0
@@ -82,6 +94,9 @@ final class HandOverRequests {
     Optional<String> successor = name(view, handOver.successor());
     for (long bot : handOver.bots()) {
       items.add(item(HandOverItem.Type.BOT, Optional.empty(), name(view, bot), successor));
+    }
+    for (long bot : handOver.botPasswords()) {
+      items.add(item(HandOverItem.Type.PASSWORD, Optional.empty(), name(view, bot), successor));
     }
     return new OkPayload.HandOverPreview(
         items.stream().skip(skipped).limit(PAGE_ITEMS).toList(),

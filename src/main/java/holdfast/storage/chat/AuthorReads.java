@@ -4,11 +4,11 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import holdfast.chat.model.ConversationId;
 import holdfast.storage.sqlite.Sqlite;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Finds the messages that an account wrote or reacted to. It scans all messages in log order,
@@ -39,7 +39,9 @@ public final class AuthorReads {
     public Map<ConversationId, List<Long>> removable() {
       return messages.stream()
           .filter(message -> !message.isHeld())
-          .collect(groupingBy(Written::conversation, LinkedHashMap::new, mapping(Written::id, toList())));
+          .collect(
+              groupingBy(
+                  Written::conversation, LinkedHashMap::new, mapping(Written::id, toList())));
     }
 
     public boolean hasHeld() {

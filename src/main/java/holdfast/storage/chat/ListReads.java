@@ -1,9 +1,9 @@
 package holdfast.storage.chat;
 
-import holdfast.chat.model.ErasedName;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AccountKind;
+import holdfast.chat.model.ErasedName;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.RoomRole;

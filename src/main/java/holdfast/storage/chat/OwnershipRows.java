@@ -37,6 +37,14 @@ final class OwnershipRows implements OwnershipState {
   }
 
   @Override
+  public List<Long> botsWithPasswordFrom(long administrator) {
+    return main.query(
+            "SELECT id FROM account WHERE password_issuer = ? AND password_issuer <> 0 ORDER BY id")
+        .with(administrator)
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
   public List<Long> botsOf(long account) {
     return main.query(
             "SELECT id FROM account WHERE responsible = ? AND responsible <> 0 AND deleted = 0 ORDER BY id")

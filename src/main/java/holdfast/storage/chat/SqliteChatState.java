@@ -451,6 +451,21 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public void setBotPasswordIssuer(long bot, long issuer) {
+    updateOneRow(updateAccount(bot, "password_issuer = ?2").set(2, issuer));
+  }
+
+  @Override
+  public boolean hasBotPasswordIssuer(long account) {
+    return count("SELECT count(*) FROM account WHERE id = ? AND password_issuer <> 0", account) > 0;
+  }
+
+  @Override
+  public List<Long> botsWithPasswordFrom(long administrator) {
+    return ownership.botsWithPasswordFrom(administrator);
+  }
+
+  @Override
   public List<Long> botsOf(long account) {
     return ownership.botsOf(account);
   }
@@ -575,8 +590,10 @@ public final class SqliteChatState implements ChatState {
 
   private void setPassword(long account, String passwordHash, long deleted, long reset) {
     String noIdentity = Schema.isAtLeast(main, Schema.VERSION_1_2) ? ", identity = ''" : "";
+    String noIssuer = Schema.isAtLeast(main, Schema.VERSION_1_6) ? ", password_issuer = 0" : "";
     updateOneRow(
-        updateAccount(account, "password_hash = ?2, deleted = ?3, reset = ?4" + noIdentity)
+        updateAccount(
+                account, "password_hash = ?2, deleted = ?3, reset = ?4" + noIdentity + noIssuer)
             .set(2, passwordHash)
             .set(3, deleted)
             .set(4, reset));

@@ -1,6 +1,7 @@
 package holdfast.storage.restore;
 
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
@@ -36,19 +37,32 @@ import java.util.stream.Stream;
 /// @param regained what else the backup allows and later data does not, as sorted names. It omits
 ///   the permissions of accounts that stay disabled
 /// @param knownUntil the time of the newest data that could be compared, in ms since the epoch
+/// @param repeated the sorted names of the accounts with other changes that the restore repeats
 public record AccessChanges(
-    List<Lockout> lockouts, Map<Kind, List<String>> regained, OptionalLong knownUntil) {
+    List<Lockout> lockouts,
+    Map<Kind, List<String>> regained,
+    OptionalLong knownUntil,
+    LaterAccounts later,
+    Map<Repeated, List<String>> repeated) {
   private static final int CACHE_KIB = 8 * 1024;
 
   public AccessChanges {
     lockouts = List.copyOf(lockouts);
     regained = Map.copyOf(regained);
+    repeated = Map.copyOf(repeated);
   }
 
   /// An account that stays locked out.
   ///
   /// @param time when the account was disabled or deleted, in ms since the epoch
   public record Lockout(long account, String username, long time) {}
+
+  /// The changes to an account that a restore repeats, besides a [Lockout].
+  public enum Repeated {
+    ERASED,
+    EXTERNAL,
+    BOT
+  }
 
   /// The kinds of access that a restore can give back.
   public enum Kind {
@@ -58,20 +72,19 @@ public record AccessChanges(
     ADMINISTRATOR,
     PRIVATE_ROOM,
     BAN,
-    EXTERNAL,
     SETTING,
     PUBLIC_ROOM,
     DELETED_ROOM,
     REMOVED_TEXT
   }
 
-  /// One permission, or for [Kind#BAN] and [Kind#EXTERNAL] one prohibition.
+  /// One permission, or for [Kind#BAN] one prohibition.
   ///
   /// @param key identifies it within its kind
   /// @param account the account that has it or issued it, or 0
   private record Grant(Kind kind, String key, long account, String name) {
     boolean isProhibition() {
-      return kind == Kind.BAN || kind == Kind.EXTERNAL;
+      return kind == Kind.BAN;
     }
   }
 
@@ -87,6 +100,7 @@ public record AccessChanges(
       String keySalt,
       long time,
       Map<Long, Lockout> accounts,
+      LaterAccounts details,
       Set<Grant> grants,
       Map<Long, RoomState> rooms,
       Registration registration,
@@ -109,10 +123,18 @@ public record AccessChanges(
             .filter(later -> later.keySalt().equals(then.keySalt()) && later.time() >= then.time())
             .sorted(Comparator.comparingLong(Access::time).reversed())
             .toList();
+    LaterAccounts since =
+        LaterAccounts.since(then.details(), newestFirst.stream().map(Access::details).toList());
+    Map<Long, String> erased = since.changedSince(then.details(), LaterAccounts.Row::isErased);
+    Map<Long, String> externals =
+        since.changedSince(
+            then.details(), row -> row.kind() == AccountKind.EXTERNAL && !row.isErased());
+    Map<Long, String> bots =
+        since.changedSince(then.details(), row -> row.kind() == AccountKind.BOT && !row.isErased());
     List<Lockout> lockouts =
         then.accounts().values().stream()
-            .filter(account -> account.time() == 0)
-            .flatMap(account -> latest(account, newestFirst).stream())
+            .filter(account -> account.time() == 0 && !erased.containsKey(account.account()))
+            .flatMap(account -> latest(then, account, newestFirst).stream())
             .filter(account -> account.time() >= then.time())
             .sorted(Comparator.comparing(Lockout::username))
             .toList();
@@ -126,7 +148,12 @@ public record AccessChanges(
         Stream.concat(
                 newestFirst.stream().flatMap(later -> regained(then, later).stream()),
                 removedText(then, newestFirst))
-            .filter(grant -> !locked.contains(grant.account()))
+            .filter(
+                grant -> !locked.contains(grant.account()) && !erased.containsKey(grant.account()))
+            .filter(
+                grant -> grant.kind() != Kind.REMOVED_TEXT || !erased.containsValue(grant.key()))
+            .filter(grant ->
+                grant.kind() != Kind.ADMINISTRATOR || !externals.containsKey(grant.account()))
             .distinct()
             .sorted(Comparator.comparing(Grant::name))
             .collect(
@@ -135,14 +162,29 @@ public record AccessChanges(
                     () -> new EnumMap<>(Kind.class),
                     Collectors.mapping(Grant::name, Collectors.toList())));
     return new AccessChanges(
-        lockouts, regained, newestFirst.stream().mapToLong(Access::time).max());
+        lockouts,
+        regained,
+        newestFirst.stream().mapToLong(Access::time).max(),
+        since,
+        Map.of(
+            Repeated.ERASED,
+            sorted(erased),
+            Repeated.EXTERNAL,
+            sorted(externals),
+            Repeated.BOT,
+            sorted(bots)));
   }
 
-  /// Returns the account as the newest database that has it knows it.
-  private static Optional<Lockout> latest(Lockout account, List<Access> newestFirst) {
+  private static List<String> sorted(Map<Long, String> names) {
+    return names.values().stream().sorted().toList();
+  }
+
+  /// Returns the account as the newest database that has it knows it, under its name in the backup.
+  private static Optional<Lockout> latest(Access then, Lockout account, List<Access> newestFirst) {
     return newestFirst.stream()
+        .filter(later -> later.details().continues(then.details(), account.account()))
         .flatMap(later -> Optional.ofNullable(later.accounts().get(account.account())).stream())
-        .filter(found -> found.username().equals(account.username()))
+        .map(found -> new Lockout(account.account(), account.username(), found.time()))
         .findFirst();
   }
 
@@ -237,6 +279,7 @@ public record AccessChanges(
         SnapshotState.of(sqlite).keySalt(),
         sqlite.number("SELECT time FROM state"),
         accounts,
+        LaterAccounts.read(sqlite),
         grants(sqlite, now),
         rooms,
         Registration.ofPreference(rows.preference(0, Registration.PREFERENCE)),
@@ -287,13 +330,6 @@ public record AccessChanges(
               sqlite,
               Kind.ADMINISTRATOR,
               "SELECT '', id, username FROM administrator JOIN account ON id = account"));
-    }
-    if (Schema.isAtLeast(sqlite, Schema.VERSION_1_6)) {
-      all.addAll(
-          query(
-              sqlite,
-              Kind.EXTERNAL,
-              "SELECT '', id, username FROM account WHERE kind = 'EXTERNAL'"));
     }
     return all;
   }

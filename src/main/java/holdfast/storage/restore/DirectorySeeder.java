@@ -1,20 +1,12 @@
 package holdfast.storage.restore;
 
-import static java.util.Comparator.comparingLong;
-
-import holdfast.chat.ChatMachine;
-import holdfast.chat.ChatState;
 import holdfast.chat.Command;
 import holdfast.chat.dedup.RequestAges;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.Retention;
-import holdfast.storage.chat.AppliedState;
 import holdfast.storage.chat.ChatRows;
-import holdfast.storage.chat.SqliteChatState;
-import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.log.LogFiles;
-import holdfast.storage.restore.AccessChanges.Lockout;
 import holdfast.storage.snapshot.SnapshotFiles;
 import holdfast.storage.snapshot.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
@@ -44,7 +36,6 @@ import java.util.List;
 /// so the configured membership applies until the first primary logs it.
 public final class DirectorySeeder {
   private static final int CACHE_KIB = 8 * 1024;
-  private static final int INDEX_WEIGHT_MAX = 65_536;
 
   private DirectorySeeder() {}
 
@@ -99,7 +90,8 @@ public final class DirectorySeeder {
       String keySalt;
       try (Sqlite sqlite = Sqlite.open(database, CACHE_KIB, "journal_mode=DELETE")) {
         Schema.MAIN.upgrade(sqlite, database);
-        disable(sqlite, cluster.replaced().disabled());
+        keepTrialPrivate(sqlite);
+        RepeatedChanges.apply(sqlite, cluster.replaced());
         sqlite.inTransaction(() -> assignCluster(sqlite, stateFile.time(), cluster));
         keySalt = SnapshotState.of(sqlite).keySalt();
       }
@@ -141,6 +133,14 @@ public final class DirectorySeeder {
         .set(2, RequestAges.PREFERENCE)
         .update();
     pauseRetention(sqlite);
+    // Reset the command version to the lowest that this schema allows. The new members negotiate it
+    // again, and then run any migrations that the copy lacks.
+    sqlite.run("UPDATE state SET command_version = " + Schema.MAIN.commandVersionNeeded(sqlite));
+    correctTimes(sqlite, time - cluster.createdAt(), cluster.createdAt());
+  }
+
+  /// Call it before the copy is migrated.
+  private static void keepTrialPrivate(Sqlite sqlite) {
     if (!Schema.isAtLeast(sqlite, Schema.VERSION_1_6)) {
       // The copy may be a trial, whatever addresses the new members have.
       sqlite
@@ -148,31 +148,6 @@ public final class DirectorySeeder {
           .set(1, Registration.PUBLIC_PREFERENCE)
           .update();
     }
-    // Reset the command version to the lowest that this schema allows. The new members negotiate it
-    // again, and then run any migrations that the copy lacks.
-    sqlite.run("UPDATE state SET command_version = " + Schema.MAIN.commandVersionNeeded(sqlite));
-    correctTimes(sqlite, time - cluster.createdAt(), cluster.createdAt());
-  }
-
-  /// Disables accounts by the state machine's rule, in their original order. That is no command,
-  /// because users can sign in before the new cluster has a primary.
-  private static void disable(Sqlite sqlite, List<Lockout> lockouts) {
-    if (lockouts.isEmpty()) {
-      return;
-    }
-    AppliedState applied = new AppliedState(sqlite);
-    ChatState chat =
-        new SqliteChatState(sqlite, applied, ConversationIndex.open(sqlite, INDEX_WEIGHT_MAX));
-    sqlite.inTransaction(() -> {
-      long id = applied.appliedId();
-      for (Lockout one : lockouts.stream().sorted(comparingLong(Lockout::time)).toList()) {
-        ChatMachine.disableOffline(chat, ++id, one.account(), one.time());
-      }
-      // These events belong to no log entry, and no client has a cursor from which to miss them.
-      for (String table : Tables.names(Schema.versionOf(sqlite), Tables.Kind.APPEND_ONLY)) {
-        sqlite.query("DELETE FROM " + table + " WHERE id > ?").with(applied.appliedId()).update();
-      }
-    });
   }
 
   /// Pauses retention, because the backup may have been restored for the sake of its old messages.

@@ -15,8 +15,10 @@ import java.util.Optional;
 /// @param clusters the ids of their clusters, and of the clusters that those have replaced
 /// @param term their highest term, which the new cluster's timeline must exceed
 /// @param disabled the accounts that the new cluster starts with as disabled
-public record ReplacedData(List<String> clusters, long term, List<AccessChanges.Lockout> disabled) {
-  public static final ReplacedData NONE = new ReplacedData(List.of(), 0, List.of());
+public record ReplacedData(
+    List<String> clusters, long term, List<AccessChanges.Lockout> disabled, LaterAccounts later) {
+  public static final ReplacedData NONE =
+      new ReplacedData(List.of(), 0, List.of(), LaterAccounts.NONE);
 
   public ReplacedData {
     clusters = List.copyOf(clusters);
@@ -37,7 +39,7 @@ public record ReplacedData(List<String> clusters, long term, List<AccessChanges.
             clusters.addAll(summary.replaces().ids());
           });
     }
-    return new ReplacedData(clusters, term, changes.lockouts());
+    return new ReplacedData(clusters, term, changes.lockouts(), changes.later());
   }
 
   private static Optional<LogFiles> logOf(Path directory) {

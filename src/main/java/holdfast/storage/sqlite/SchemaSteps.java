@@ -253,6 +253,8 @@ final class SchemaSteps {
               new Column("account", "kind", "TEXT", "'ORDINARY'"),
               // The account that is responsible for a bot, or 0.
               new Column("account", "responsible", "INTEGER", "0"),
+              // See ChatState.setBotPasswordIssuer.
+              new Column("account", "password_issuer", "INTEGER", "0"),
               new Column("room", "on_hold", "INTEGER", "0"),
               // See InviteCode. The ids are separated by spaces.
               new Column("invite_code", "external_rooms", "TEXT", "''")),
@@ -261,6 +263,7 @@ final class SchemaSteps {
           -- See Account.claimAddress.
           CREATE INDEX claim_address ON account(substr(password_hash, instr(password_hash, '@') + 1))
             WHERE password_hash GLOB '[?]*@*';
+          CREATE INDEX account_by_password_issuer ON account(password_issuer) WHERE password_issuer <> 0;
           CREATE INDEX account_by_responsible ON account(responsible) WHERE responsible <> 0;
           -- See NameState. id, part: those of the rename. A row has either an account or a room.
           CREATE TABLE former_name(id INTEGER NOT NULL, part INTEGER NOT NULL,

@@ -75,7 +75,7 @@ public final class Tables {
       account | MUTABLE | 1 | grows with accounts, including deleted ones
         id username password_hash generation created:time last_seen:time deleted:time
         disabled:time reset:time uninvited identity creator:kept token_floor kind
-        responsible:kept
+        responsible:kept password_issuer:kept
       room | MUTABLE | 1 | grows with rooms, including closed ones
         id name topic private closed:time members pins archiver:kept keeper:kept keeper_role
         guests_only on_hold

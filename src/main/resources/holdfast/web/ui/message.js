@@ -7,6 +7,7 @@ import { conversationOf, isWithDeleted } from '../core/state.js';
 import { isIgnored, unreadReplies } from '../core/unread.js';
 import { editOf, isPending, unsentIn } from '../core/unsent.js';
 import { Component, h, html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
+import { isErased, isFormerGuest } from '../core/former-names.js';
 import {
   canModerate,
   client,
@@ -181,7 +182,7 @@ function isCutOff(link) {
  */
 function SenderNote({ message: { sender, senderDeleted, isGuest } }) {
   const { isDeleted = senderDeleted } = useProfile(sender);
-  const what = isGuest ? 'guest' : sender.includes('~') ? 'guest, has left' : isDeleted ? 'account deleted' : null;
+  const what = isGuest ? 'guest' : isFormerGuest(sender) ? 'guest, has left' : isDeleted || isErased(sender) ? 'account deleted' : null;
   return what && html` <small>${what}</small>`;
 }
 

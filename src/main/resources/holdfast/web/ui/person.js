@@ -2,6 +2,7 @@
 
 import { own } from '../core/messages.js';
 import { html } from '/lib/preact.js';
+import { isErased, isFormerGuest } from '../core/former-names.js';
 import { client, senderName, useChat, useIsExternal, useProfile } from './client.js';
 import { adminAddress, conversationAddress } from './address.js';
 import { closeDialog, openDialog } from './layers.js';
@@ -20,7 +21,8 @@ export const NameButton = ({ of }) =>
 
 function Person({ username }) {
   if (username.endsWith('[bot]')) return html`<p>A webhook: a program that posts in this room.</p>`;
-  if (username.includes('~')) return html`<p>A guest who has left. The name may belong to another person now.</p>`;
+  if (isErased(username)) return html`<p>An account that was deleted, with everything that it wrote.</p>`;
+  if (isFormerGuest(username)) return html`<p>A guest who has left. The name may belong to another person now.</p>`;
   return html`<${Account} username=${username} />`;
 }
 

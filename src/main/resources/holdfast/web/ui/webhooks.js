@@ -35,17 +35,21 @@ async function reachableOrigin() {
 export function Webhooks({ room }) {
   const [found, , reload] = useRequest('WEBHOOKS', { room });
   const [created, setCreated] = useState(null);
-  const create = useSubmit(form => {
+  const add = async name => {
     const secret = newSecret();
-    const name = String(new FormData(form).get('name')).trim();
-    return attempt(
-      client.request('CREATE_WEBHOOK', { room, secret, name }, { write: true }).then(async () => {
-        const { origin, isUnverified } = await reachableOrigin();
-        setCreated({ address: `${origin}/hooks/${secret}`, isUnverified });
-        reload();
-      }),
+    await client.request('CREATE_WEBHOOK', { room, secret, name }, { write: true });
+    const { origin, isUnverified } = await reachableOrigin();
+    setCreated({ address: `${origin}/hooks/${secret}`, isUnverified });
+    reload();
+  };
+  const create = useSubmit(form => attempt(add(String(new FormData(form).get('name')).trim())));
+  // The old URL ends last, so a failure leaves one that works.
+  const replace = (webhook, sender) =>
+    attempt(
+      add(sender.replace(/\[bot\]$/, ''))
+        .then(() => client.request('END_WEBHOOK', { room, webhook }, { write: true }))
+        .then(reload),
     );
-  });
   const end = webhook =>
     attempt(
       client.request('END_WEBHOOK', { room, webhook }, { write: true }).then(() => {
@@ -69,6 +73,7 @@ export function Webhooks({ room }) {
             <li key=${id}>
               <span class="person">${sender}<small>${stopped ? `Stopped: ${by} was disabled or lost ownership` :
                 `By ${by}, ${used ? `last used ${relativeTime(used)}` : 'never used'}`}</small></span>
+              <button type="button" class="link-button" aria-label="Replace the webhook ${sender}" onClick=${() => replace(id, sender)}>Replace</button>
               <button type="button" class="link-button" aria-label="End the webhook ${sender}" onClick=${() => end(id)}>End</button>
             </li>`)}
         </ul>`}

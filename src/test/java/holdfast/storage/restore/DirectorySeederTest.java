@@ -157,7 +157,7 @@ final class DirectorySeederTest {
           stateFile,
           temp.resolve("new"),
           DirectorySeeder.NewCluster.random(NOW)
-              .replacing(new ReplacedData(List.of(), 0, lockouts)));
+              .replacing(new ReplacedData(List.of(), 0, lockouts, LaterAccounts.NONE)));
 
       Path restored = temp.resolve("new/holdfast.db");
       assertNotEquals(

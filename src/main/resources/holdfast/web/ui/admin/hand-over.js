@@ -4,37 +4,12 @@ import { html, useEffect, useState } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
 import { client, errorMessage } from '../client.js';
 import { toast } from '../layers.js';
+import { describe, loadPreview } from '../leaving.js';
 import { count } from '../parts.js';
 import { PersonForm } from '../people.js';
 import { change } from './change.js';
 
-/** @typedef {Protocol.Responses['PREVIEW_HAND_OVER'] & { successor?: string }} Preview */
-
-/**
- * Loads all pages of a preview.
- *
- * @param {string} username
- * @param {string} [successor]
- * @returns {Promise<Preview>}
- */
-async function loadPreview(username, successor) {
-  const items = [];
-  /** @type {Protocol.Responses['PREVIEW_HAND_OVER'] | undefined} */
-  let page;
-  do {
-    page = await client.request('PREVIEW_HAND_OVER', { username, successor, after: page?.next });
-    items.push(...page.items);
-  } while (page.next);
-  return { ...page, items, successor };
-}
-
-/** @param {Protocol.HandOverItem} item */
-function describe({ type, room, username, to, shared }) {
-  const goes = to && `goes to ${to}`;
-  if (type === 'webhook') return `The webhook ${username} in ${room} ${goes ?? 'stops for good'}.`;
-  if (type === 'bot') return `The bot ${username} ${goes ?? 'keeps running, without a responsible person'}.`;
-  return `${room} ${goes ?? (shared ? 'keeps its other owners' : 'is left without an owner')}.`;
-}
+/** @typedef {import('../leaving.js').Preview} Preview */
 
 /** @param {{ username: string, preview: Preview, choose: (successor?: string) => Promise<boolean> }} props */
 function HandOver({ username, preview, choose }) {
@@ -44,8 +19,8 @@ function HandOver({ username, preview, choose }) {
     <ul class="activity" aria-label="Hand-over">${items.map(item => html`<li>${describe(item)}</li>`)}</ul>
     ${hiddenRooms > 0 && html`<p class="hint">${username} also owns ${count(hiddenRooms, 'private room')}${hiddenWebhooks > 0 && `, with ${count(hiddenWebhooks, 'webhook')}`}.
       Only an operator can name a successor for private rooms that you are not in. Otherwise a member inherits them, and their webhooks stop.</p>`}
-    ${knowsSecrets && html`<p class="hint">${username} may know the URLs and passwords that stay valid. Replace a webhook in its room’s panel,
-      and a password on the bot’s page.</p>`}
+    ${knowsSecrets && html`<p class="hint">${username} may know the URLs and passwords that stay valid. A webhook’s owner can choose Replace in its room’s panel.
+      Replace a password on the bot’s page.</p>`}
     ${successor
       ? html`<button type="button" class="button wraps" onClick=${() => choose()}>Do not hand over to ${successor}</button>`
       : items.length > 0 && html`<p class="hint">A successor takes over the rooms and bots, and the webhooks keep their URLs.</p>
