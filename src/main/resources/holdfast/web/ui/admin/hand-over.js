@@ -2,7 +2,7 @@
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
-import { client, errorMessage } from '../client.js';
+import { errorMessage } from '../client.js';
 import { toast } from '../layers.js';
 import { describe, loadPreview } from '../leaving.js';
 import { count } from '../parts.js';
