@@ -166,3 +166,23 @@ test('a conversation marked as unread keeps its read position, and opens at the 
   assert.equal(unread(), 0);
   assert.deepEqual(alice.state.preferences, {});
 });
+
+test('the reply that stands in for an expired root counts the thread, as a reload would', async () => {
+  const { clock, cluster, alice } = await twoPeople();
+  const send = (text, more) => cluster.chat.write('bob', 'SEND', { to: ROOM, text, ...more });
+  const counts = async () => {
+    cluster.push();
+    await clock.advance(2_000);
+    return alice.state.open.messages.map(({ text, thread }) => [text, thread?.replies]);
+  };
+  send('which day?');
+  send('Monday', { reply_to: 1, broadcast: true });
+  send('the van is taken', { reply_to: 1 });
+  assert.deepEqual(await counts(), [['which day?', 2], ['Monday', undefined]]);
+  cluster.chat.expire(ROOM, 1);
+  assert.deepEqual(await counts(), [['Monday', 2]]);
+  send('correction: Friday', { reply_to: 2 });
+  assert.deepEqual(await counts(), [['Monday', 3]]);
+  cluster.chat.expire(ROOM, 2);
+  assert.deepEqual(await counts(), [['the van is taken', 2]]);
+});

@@ -299,7 +299,9 @@ export class Chat {
   }
 
   #withThread(found, message, account) {
-    const replies = found.messages.filter(each => each.root === message.seq);
+    const remaining = root => found.messages.filter(each => each.root === root && each.seq > (found.expired ?? 0));
+    const standsIn = message.root && message.root <= found.expired && remaining(message.root)[0] === message;
+    const replies = remaining(standsIn ? message.root : message.seq);
     const repliers = [...new Set(replies.map(each => each.sender).reverse())];
     const thread = replies.length > 0 ? { replies: replies.length, repliers, last_seq: replies.at(-1).seq } : undefined;
     return { ...this.#shown(message, account), thread };

@@ -87,7 +87,12 @@ record ThreadCommands(
 
   private void print(String name, long seq, OkPayload.Replies thread) {
     ui.response("REPLIES", thread);
-    long root = thread.first().map(HistoryMessage::seq).orElse(seq);
+    long root =
+        thread
+            .first()
+            .map(HistoryMessage::seq)
+            .or(() -> thread.messages().stream().findFirst().flatMap(HistoryMessage::root))
+            .orElse(seq);
     replyGuard.onNumbersShown(name);
     ui.info("-- thread ^%d in %s%s --".formatted(root, name, thread.muted() ? ", muted" : ""));
     thread.first().ifPresent(first -> printer.print(name, first, name, true, true));

@@ -108,6 +108,7 @@ final class RetentionTest {
       JsonNode view = client.ok("HISTORY", "{'conversation':'#den','timeline':true}");
       assertEquals(List.of(4L), seqs(view));
       assertTrue(view.at("/messages/0/broadcast").asBoolean());
+      assertEquals(2, view.at("/messages/0/thread/replies").asLong(0));
       client.ok("MUTE_THREAD", "{'conversation':'#den','seq':1}");
       client.ok("MARK_READ", "{'conversation':'#den','seq':2}");
       client.ok("MARK_SEEN", "{'conversation':'#den','seqs':[2,4]}");
@@ -131,6 +132,11 @@ final class RetentionTest {
             List.of("expire_messages", "set_retention", "set_retention"),
             operator.ok("ADMIN_ACTIONS", "{}").findValuesAsString("action"));
       }
+      // Hiding the reply that stands in for the root does not hide the later ones.
+      client.ok("DELETE", "{'conversation':'#den','seq':4,'for':'me'}");
+      view = client.ok("HISTORY", "{'conversation':'#den','timeline':true}");
+      assertEquals(List.of(5L), seqs(view));
+      assertEquals(6, view.at("/messages/0/thread/last_seq").asLong(0));
       run(0, home, "check");
     }
   }

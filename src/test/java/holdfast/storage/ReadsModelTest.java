@@ -242,8 +242,12 @@ final class ReadsModelTest {
               .messages();
       all =
           all.stream()
-              .map(m -> row.conversation().isRoom() && model.standsIn(m) ? m.asBroadcast() : m)
+              .map(m ->
+                  row.conversation().isRoom() && model.standsIn(account, m) ? m.asBroadcast() : m)
               .toList();
+      for (ShownMessage shown : first.items()) {
+        assertEquals(model.summaryInMainView(account, shown.message()), shown.thread(), where);
+      }
       int count = Math.min(limit, all.size());
       assertEquals(
           all.subList(0, count), first.items().stream().map(ShownMessage::message).toList(), where);

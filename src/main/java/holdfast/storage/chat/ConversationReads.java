@@ -186,7 +186,7 @@ public final class ConversationReads {
     List<Message> found = page.items().stream().map(ConversationReads::inMainView).toList();
     boolean more = slice.seqs().more() || page.more();
     return new MainViewPage(
-        new Page<>(threads.shown(forward ? found : found.reversed()), more),
+        new Page<>(threads.shownInMainView(account, forward ? found : found.reversed()), more),
         more && found.isEmpty()
             ? Optional.of(seqs.isEmpty() ? slice.end() : seqs.getLast())
             : Optional.empty());
@@ -493,7 +493,7 @@ public final class ConversationReads {
   /// @param reactions oldest first
   /// @param notified the members who were individually notified of the message, in ascending order
   /// @param root the seq of the thread's root, if the message is a reply
-  /// @param thread present if the message is a thread root with replies
+  /// @param thread present if the message is a thread root with replies, or stands in for one
   public record ShownMessage(
       Message message,
       List<Reaction> reactions,

@@ -168,7 +168,8 @@ public final class MainViewReads {
     Set<Long> skipped = new HashSet<>(messageRows.hidden(account, conversation, first, last));
     if (conversation.isRoom()) {
       skipped.addAll(
-          replies.onlyInThreads(conversation, first, last, index.expired(conversation).seq()));
+          replies.onlyInThreads(
+              conversation, account, first, last, index.expired(conversation).seq()));
     }
     return LongStream.rangeClosed(first, last).boxed().filter(s -> !skipped.contains(s)).toList();
   }

@@ -93,6 +93,26 @@ public final class ThreadReads {
         .toList();
   }
 
+  /// Returns messages of the main view of `account`, like `shown`. A reply that stands in for its
+  /// expired root gets the summary of the whole thread, which is the only sign of the later
+  /// replies.
+  List<ShownMessage> shownInMainView(long account, List<Message> found) {
+    return shown(found).stream().map(one -> asStandIn(account, one).orElse(one)).toList();
+  }
+
+  private Optional<ShownMessage> asStandIn(long account, ShownMessage shown) {
+    Message reply = shown.message();
+    ConversationId in = reply.conversation();
+    return shown
+        .root()
+        .filter(root -> in.isRoom() && root <= index.expired(in).seq())
+        .filter(root -> replies.before(in, root, account, reply.seq(), 1).isEmpty())
+        .flatMap(root -> atOrExpiredRoot(in, root))
+        .map(root ->
+            new ShownMessage(
+                reply, shown.reactions(), shown.notified(), shown.root(), summary(root)));
+  }
+
   /// Returns the seq of a reply's root, or empty if the message is not a reply.
   Optional<Long> rootSeq(Message message) {
     ConversationId conversation = message.conversation();

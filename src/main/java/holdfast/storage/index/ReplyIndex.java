@@ -14,10 +14,14 @@ public final class ReplyIndex {
   private static final String OF_THREAD =
       " FROM reply WHERE low = ?1 AND high = ?2 AND root_seq = ?3";
 
-  /// Excludes the messages that the account `?4` has hidden; kind 2 is HIDDEN.
-  private static final String SHOWN =
-      " AND NOT EXISTS (SELECT 1 FROM message_change c WHERE kind = 2 AND account = ?4"
-          + " AND c.low = ?1 AND c.high = ?2 AND c.seq = reply.seq)";
+  /// Followed by a seq, selects a row if the account `?4` has hidden that message; kind 2 is
+  /// HIDDEN.
+  private static final String HIDING =
+      "SELECT 1 FROM message_change c WHERE kind = 2 AND account = ?4"
+          + " AND c.low = ?1 AND c.high = ?2 AND c.seq = ";
+
+  /// Excludes the messages that the account `?4` has hidden.
+  private static final String SHOWN = " AND NOT EXISTS (" + HIDING + "reply.seq)";
 
   private final Sqlite main;
 
@@ -79,18 +83,25 @@ public final class ReplyIndex {
   }
 
   /// Returns the seqs, from `first` to `last`, of the replies that appear only in their threads.
-  /// Omits replies that were also broadcast to the room. Also omits the oldest reply of a thread
-  /// whose root has expired, because users could not open that thread otherwise.
+  /// Omits replies that were also broadcast to the room. Also omits the reply that stands in for an
+  /// expired root, because users could not open that thread otherwise. It is the oldest one that
+  /// `account` has not hidden.
   ///
   /// @param expired the seq of the last expired message
   public List<Long> onlyInThreads(
-      ConversationId conversation, long first, long last, long expired) {
+      ConversationId conversation, long account, long first, long last, long expired) {
+    // Only a reply that is shown searches backwards, so a run of hidden ones is passed once.
     return main.query(
-            "SELECT seq FROM reply r WHERE low = ?1 AND high = ?2 AND seq BETWEEN ?3 AND ?4"
-                + " AND (root_seq > ?5 OR EXISTS (SELECT 1 FROM reply INDEXED BY reply_of_thread"
-                + " WHERE low = ?1 AND high = ?2 AND root_seq = r.root_seq AND seq < r.seq)) AND NOT "
+            "SELECT seq FROM reply r WHERE low = ?1 AND high = ?2 AND seq BETWEEN ?3 AND ?5"
+                + " AND (root_seq > ?6 OR EXISTS ("
+                + HIDING
+                + "r.seq)"
+                + " OR (SELECT seq FROM reply INDEXED BY reply_of_thread"
+                + " WHERE low = ?1 AND high = ?2 AND root_seq = r.root_seq AND seq < r.seq"
+                + SHOWN
+                + " ORDER BY seq DESC LIMIT 1) IS NOT NULL) AND NOT "
                 + broadcastColumn(main))
-        .with(conversation.low(), conversation.high(), first, last, expired)
+        .with(conversation.low(), conversation.high(), first, account, last, expired)
         .list(row -> row.getLong(1));
   }
 

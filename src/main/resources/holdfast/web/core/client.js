@@ -484,7 +484,9 @@ class Client {
     if (event.cursor) this.#session.cursor = event.cursor;
     if (type === 'ROOM') this.#room.onEvent(event);
     if (type === 'PROFILE') this.#room.recount();
-    if (type === 'EXPIRED') {
+    const mayHideStandIn =
+      type === 'MESSAGE_DELETED' && event.hidden && loadedOf(this.state, event.conversation)?.expired;
+    if (type === 'EXPIRED' || mayHideStandIn) {
       const { conversation: name } = event;
       this.#timers.once(`expired ${name}`, STAND_INS_DELAY_MS, () => this.#mainView.loadStandIns(name));
     }

@@ -52,7 +52,9 @@ export class FollowUps {
     const known = new Map(messages.map(one => [one.seq, one]));
     /** @param {Message} root @param {number} seq */
     const mayHold = (root, seq) =>
-      root.seq < seq && seq <= root.thread.lastSeq && (!known.has(seq) || known.get(seq)?.replyTo !== null);
+      (root.root ?? root.seq) < seq &&
+      seq <= root.thread.lastSeq &&
+      (!known.has(seq) || known.get(seq)?.replyTo !== null);
     const roots = messages.filter(root => root.thread && seqs.some(seq => mayHold(root, seq)));
     if (roots.length === 0) return;
     this.#roots.set(name, new Set([...(this.#roots.get(name) ?? []), ...roots.map(root => root.seq)]));

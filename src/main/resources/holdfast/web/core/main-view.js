@@ -148,7 +148,8 @@ export class MainView {
     });
   }
 
-  // Loads the replies that stand in for expired roots. Retention moves them into the main view, but no event lists them.
+  // Loads the replies that stand in for expired roots. Retention moves them into the main view, and so does hiding
+  // the previous one, but no event lists them.
   async loadStandIns(name) {
     let after = 0;
     for (let range; (range = loadedRange(this.#store.state, name)) && after < range.last;) {
@@ -328,18 +329,18 @@ function loadedRange(state, name) {
   if (!name.startsWith('#') || loaded?.status !== 'ready') return null;
   const sent = sentMessages(loaded.messages);
   return {
-    after: (loaded.hasOlder && sent[0]?.seq) || loaded.expired,
+    after: loaded.hasOlder && sent.length > 0 ? sent[0].seq - 1 : loaded.expired,
     last: (loaded.hasNewer ? sent.at(-1)?.seq : conversationOf(state, name)?.lastSeq) ?? 0,
   };
 }
 
-// Adds the replies in a page of the main view that are missing between the loaded messages.
+// Adds the stand-ins in a page of the main view that belong between the loaded messages. One that was also sent to the
+// room is loaded already, but lacks the summary of its thread.
 /** @param {State} state */
 function withStandIns(state, name, page) {
   const range = loadedRange(state, name);
   if (!range) return state;
-  const known = new Set(loadedOf(state, name).messages.map(message => message.seq));
-  const missing = page.filter(({ seq, root }) => root && seq > range.after && seq <= range.last && !known.has(seq));
+  const missing = page.filter(({ seq, root }) => root && seq > range.after && seq <= range.last);
   return missing.length === 0 ? state : inMessages(state, name, messages => merge(messages, missing.map(fromServer)));
 }
 

@@ -29,7 +29,7 @@ export function fromServer(message) {
     replyTo: message.reply_to ?? null,
     root: message.root ?? null,
     isBroadcast: message.broadcast === true,
-    /** @type {{ replies: number, deleted: number, repliers: string[], lastSeq: number }} Set on a root. Latest replier first. */
+    /** @type {{ replies: number, deleted: number, repliers: string[], lastSeq: number }} Of a root or its stand-in. Latest replier first. */
     thread: message.thread
       ? {
           replies: message.thread.replies,
@@ -85,10 +85,12 @@ export function withoutIgnored(messages, ignored, openRoot = undefined) {
   });
 }
 
-// Adds a reply to its root's thread summary, unless it is already counted.
+// Adds a reply to its thread's summary, unless it is already counted. The summary is on the root, or on the reply that
+// stands in for an expired one.
 /** @param {Message[]} messages */
 export function withReplyCounted(messages, { root, seq, sender }) {
-  return change(messages, root, ({ thread }) => {
+  const standIn = messages.find(message => message.root === root && message.thread);
+  return change(messages, standIn?.seq ?? root, ({ thread }) => {
     if (seq <= thread?.lastSeq) return {};
     const others = thread?.repliers.filter(name => name !== sender) ?? [];
     const repliers = [sender, ...others].slice(0, REPLIERS_MAX);

@@ -324,8 +324,8 @@ const REPLIERS_SHOWN = 3;
 const REPLIES_COUNTED_MAX = 1_000; // Servers stop counting at this number.
 
 /** @param {MessageData} message */
-const hasReplies = ({ thread }) =>
-  Boolean(thread) && (thread.replies > thread.deleted || thread.replies >= REPLIES_COUNTED_MAX);
+const hasReplies = ({ seq, thread }) =>
+  thread?.lastSeq > seq && (thread.replies > thread.deleted || thread.replies >= REPLIES_COUNTED_MAX);
 
 export const replyCount = ({ replies, deleted }) =>
   replies >= REPLIES_COUNTED_MAX
@@ -333,11 +333,13 @@ export const replyCount = ({ replies, deleted }) =>
     : count(replies - deleted, 'reply', 'replies');
 
 /**
- * The link from a thread's first message to its replies, or to the first unread one.
+ * The link from a thread's first remaining message to its replies, or to the first unread one.
  *
  * @param {{ conversation: string, message: MessageData }} props
  */
-function Replies({ conversation, message: { seq, thread } }) {
+function Replies({ conversation, message }) {
+  const { thread } = message;
+  const seq = message.root ?? message.seq;
   const unread = useChat(state => unreadReplies(state, conversation, seq).length);
   const firstUnread = useChat(state => unreadReplies(state, conversation, seq)[0]);
   const shown = thread.repliers.slice(0, REPLIERS_SHOWN);

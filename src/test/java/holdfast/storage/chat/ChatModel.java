@@ -170,32 +170,42 @@ public final class ChatModel {
   }
 
   private ShownMessage shown(Message message) {
-    List<Message> replies = replies(message).reversed();
-    Optional<ThreadReads.Summary> thread =
-        replies.stream()
-            .findFirst()
-            .map(last ->
-                new ThreadReads.Summary(
-                    replies.size(),
-                    replies.stream().filter(Message::deleted).count(),
-                    replies.stream()
-                        .map(Message::sender)
-                        .distinct()
-                        .limit(ThreadReads.REPLIERS_MAX)
-                        .toList(),
-                    last.seq()));
     return new ShownMessage(
-        message, state.reactions(message.id()), state.notified(message), root(message), thread);
+        message,
+        state.reactions(message.id()),
+        state.notified(message),
+        root(message),
+        summary(message.conversation(), message.seq()));
+  }
+
+  /// Returns the summary that a message has in the main view of `account`.
+  public Optional<ThreadReads.Summary> summaryInMainView(long account, Message message) {
+    boolean standsIn = message.conversation().isRoom() && standsIn(account, message);
+    return summary(message.conversation(), standsIn ? root(message).orElseThrow() : message.seq());
+  }
+
+  private Optional<ThreadReads.Summary> summary(ConversationId conversation, long root) {
+    List<Message> replies =
+        messagesOf(conversation).stream()
+            .filter(message -> root(message).equals(Optional.of(root)))
+            .toList()
+            .reversed();
+    return replies.stream()
+        .findFirst()
+        .map(last ->
+            new ThreadReads.Summary(
+                replies.size(),
+                replies.stream().filter(Message::deleted).count(),
+                replies.stream()
+                    .map(Message::sender)
+                    .distinct()
+                    .limit(ThreadReads.REPLIERS_MAX)
+                    .toList(),
+                last.seq()));
   }
 
   private Optional<Long> root(Message message) {
     return message.replyToSeq().map(parent -> state.threadRoot(message.conversation(), parent));
-  }
-
-  private List<Message> replies(Message root) {
-    return messagesOf(root.conversation()).stream()
-        .filter(message -> root(message).equals(Optional.of(root.seq())))
-        .toList();
   }
 
   /// Returns the replies that `account` sees in the thread that contains the message `seq`.
@@ -251,15 +261,16 @@ public final class ChatModel {
             !conversation.isRoom()
                 || m.replyTo().isEmpty()
                 || m.content().broadcast()
-                || standsIn(m))
+                || standsIn(account, m))
         .toList();
   }
 
-  /// Returns whether the message is the oldest that remains of a thread, but not its root.
-  public boolean standsIn(Message message) {
+  /// Returns whether the message is the oldest that `account` sees of a thread whose root has
+  /// expired.
+  public boolean standsIn(long account, Message message) {
     return root(message).isPresent()
         && !exists(message.conversation(), root(message).get())
-        && messagesOf(message.conversation()).stream()
+        && shownTo(account, message.conversation()).stream()
             .noneMatch(other -> other.seq() < message.seq() && root(other).equals(root(message)));
   }
 
