@@ -381,7 +381,8 @@ public sealed interface OkPayload {
       RoomAccounts members,
       long messages,
       Optional<Long> lastMessage,
-      @JsonInclude(NON_DEFAULT) long deletedMessages) {}
+      @JsonInclude(NON_DEFAULT) long deletedMessages,
+      @JsonInclude(NON_DEFAULT) boolean onHold) {}
 
   /// The owners or the members of a room.
   ///
@@ -770,7 +771,8 @@ public sealed interface OkPayload {
       long time,
       long bytes,
       Optional<String> name,
-      Optional<String> conversation) {}
+      Optional<String> conversation,
+      @JsonInclude(NON_DEFAULT) boolean onHold) {}
 
   /// The response to IMPORT_STATUS.
   ///
@@ -871,6 +873,7 @@ public sealed interface OkPayload {
   /// @param wasReadOnly whether the room is archived, and was read-only before that
   /// @param deletedMessages the number of tombstones; only for an owner who asks for this room by
   ///   name
+  /// @param retentionDays the age at which its messages are deleted, or 0 if they are kept
   record RoomInfo(
       String room,
       String topic,
@@ -881,7 +884,9 @@ public sealed interface OkPayload {
       @JsonUnwrapped RoomOptionsInfo options,
       @JsonInclude(NON_DEFAULT) long external,
       @JsonInclude(NON_DEFAULT) boolean wasReadOnly,
-      @JsonInclude(NON_DEFAULT) long deletedMessages) {
+      @JsonInclude(NON_DEFAULT) long deletedMessages,
+      @JsonInclude(NON_DEFAULT) boolean onHold,
+      @JsonInclude(NON_DEFAULT) long retentionDays) {
     public RoomInfo(
         String room,
         String topic,
@@ -890,18 +895,26 @@ public sealed interface OkPayload {
         boolean member,
         boolean invited,
         RoomOptionsInfo options) {
-      this(room, topic, isPrivate, members, member, invited, options, 0, false, 0);
+      this(room, topic, isPrivate, members, member, invited, options, 0, false, 0, false, 0);
     }
 
-    /// Returns the room's title, posting restriction and topic as one string, for clients that can
+    /// Returns the room's title, restrictions and topic as one string, for clients that can
     /// show only one description per room.
     public String description() {
       Optional<String> state =
           options.posting.map(
               who -> who.equals(RoomOptions.Posting.NOBODY.text()) ? "[archived]" : "[read-only]");
       Optional<String> readers = Optional.of("[external members]").filter(_ -> external > 0);
+      Optional<String> kept =
+          onHold
+              ? Optional.of("[on hold]")
+              : Optional.of("[messages are deleted after " + retentionDays + " days]").filter(_ -> retentionDays > 0);
       return Stream.of(
-              options.title, state, readers, Optional.of(topic).filter(text -> !text.isEmpty()))
+              options.title,
+              state,
+              kept,
+              readers,
+              Optional.of(topic).filter(text -> !text.isEmpty()))
           .flatMap(Optional::stream)
           .collect(Collectors.joining(" · "));
     }

@@ -239,6 +239,15 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
+  /// Puts a room on hold, so that nothing in it can be deleted or edited. `remove` lifts the hold.
+  record SetHold(
+      RequestHeader header, String room, @JsonProperty(defaultValue = "false") boolean remove)
+      implements Change {
+    public SetHold {
+      room = Rules.room("room", room);
+    }
+  }
+
   /// Deletes a room, with its messages and files. An administrator can delete only public ones.
   record RemoveRoom(RequestHeader header, String room) implements Change, Delegated {
     public RemoveRoom {

@@ -141,8 +141,10 @@ final class AdministratorRules {
   /// - Command version 3 omits writes that changed nothing, and keeps each entry for at least
   ///   `AdminAction.RETENTION_MS`.
   /// - Command version 5 also records the rooms and accounts that users delete.
+  /// - Command version 6 records every write that closes a room.
   void record(ChatChange change, Command.Write write) {
-    if (!isAudited(write) || state.commandVersion() < Command.VERSION_1_1) {
+    if (!(isAudited(write) || closedRoom(change).isPresent())
+        || state.commandVersion() < Command.VERSION_1_1) {
       return;
     }
     if (state.commandVersion() < Command.VERSION_1_2) {
@@ -159,6 +161,19 @@ final class AdministratorRules {
         ? state.commandVersion() >= Command.VERSION_1_5
             && !state.account(write.request().account()).orElseThrow().isFormerGuest()
         : write.policy().audit().isPresent();
+  }
+
+  /// Returns the first room that the command has closed, from command version 6 on. Only the
+  /// deletion of an account can close several, and `AdminReads` lists those from its events.
+  private Optional<Long> closedRoom(ChatChange change) {
+    for (ChatEvent event : change.events()) {
+      if (event instanceof ChatEvent.RoomChanged changed
+          && changed.change() == ChatEvent.RoomChange.CLOSED
+          && state.commandVersion() >= Command.VERSION_1_6) {
+        return Optional.of(changed.room());
+      }
+    }
+    return Optional.empty();
   }
 
   private void add(ChatChange change, Command.Write write) {
@@ -185,13 +200,19 @@ final class AdministratorRules {
       case Command.RemoveAccount c -> naming(policy, "successor", c.successor());
       case Command.CreateAdministrator c ->
           policy.withAccount(state.accountNamed(c.username()).orElseThrow().id());
-      case Command.DeleteRoom _, Command.RemoveRoom _ -> {
-        ConversationId room = ConversationId.room(policy.room());
-        yield policy.withDetail(state.lastSeq(room) - state.expired(room).seq());
-      }
+      case Command.DeleteRoom _, Command.RemoveRoom _ -> deletionOf(policy, policy.room());
+      case Command.Write _ when policy.audit().isEmpty() ->
+          deletionOf(policy, closedRoom(change).orElseThrow());
       case Command.RemoveFiles c -> policy.withDetail(filesRemoved(change, c));
       case Command.Write _ -> policy;
     };
+  }
+
+  private WritePolicy deletionOf(WritePolicy policy, long room) {
+    ConversationId conversation = ConversationId.room(room);
+    return WritePolicy.of(policy.issuer(), AdminAction.Kind.DELETE_ROOM, policy.isReplayed())
+        .withRoom(room)
+        .withDetail(state.lastSeq(conversation) - state.expired(conversation).seq());
   }
 
   /// Appends a second account that the write names, if any, to the detail.

@@ -235,6 +235,12 @@ public final class ChatMachine {
     }
     ChatChange change = new ChatChange(id, time);
     Outcome outcome = decide(change, write);
+    // A withdrawal cannot have a new request id, so a rejection must not use it up.
+    if (write instanceof Command.Withdraw
+        && outcome instanceof Outcome.Rejected
+        && state.commandVersion() >= Command.VERSION_1_6) {
+      request = DedupEntry.ofAttempt(id, time, write.request());
+    }
     // Record the request for deduplication. A request that stored a message needs no separate
     // record, because the message's row already holds the request id and the payload digest.
     if (!(outcome instanceof Outcome.Sent)) {

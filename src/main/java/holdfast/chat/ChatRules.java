@@ -47,6 +47,7 @@ final class ChatRules {
   private final CredentialRules credentials;
   private final SsoRules sso;
   private final RetentionRules retention;
+  private final HoldRules holds;
   private final PreferenceRules preferences;
 
   /// Whether the cluster is read-only. This caches the preference `SetReadOnly.PREFERENCE`, because
@@ -74,6 +75,7 @@ final class ChatRules {
     this.sso = new SsoRules(state, credentials);
     this.preferences = new PreferenceRules(state, limits);
     this.retention = new RetentionRules(state, imports);
+    this.holds = new HoldRules(state);
     this.isReadOnly = state.preference(0, Command.SetReadOnly.PREFERENCE).isPresent();
   }
 
@@ -126,6 +128,7 @@ final class ChatRules {
         sso.check(change, actor, write)
             .or(() -> externals.check(change, actor, write))
             .or(() -> imports.checkLock(change, write))
+            .or(() -> holds.check(change, actor, write))
             .orElseGet(() -> apply(change, actor, write));
     if (outcome instanceof Outcome.Done) {
       accounts.endBotPasswords(change, write);
@@ -157,6 +160,7 @@ final class ChatRules {
       case Command.SetExternal set -> externals.set(change, set);
       case Command.SetRegistration set -> invites.setRegistration(change, set);
       case Command.SetRetention set -> retention.set(change, set);
+      case Command.SetHold set -> holds.set(change, set);
       case Command.SetReadOnly set -> setReadOnly(change, set.readOnly());
       case Command.GiveRoom give -> members.give(change, give);
       case Command.RemoveRoom remove -> rooms.delete(change, actor, remove.room());

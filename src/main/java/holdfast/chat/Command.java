@@ -414,6 +414,17 @@ public sealed interface Command {
     }
   }
 
+  /// Puts a room on hold, or lifts its hold with `remove`. See `HoldRules`.
+  @Since(VERSION_1_6)
+  record SetHold(long time, RequestKey request, @Id long room, boolean remove)
+      implements OperatorWrite {
+    @Override
+    public WritePolicy policy() {
+      Kind kind = remove ? Kind.LIFT_HOLD : Kind.HOLD_ROOM;
+      return WritePolicy.of(OPERATOR, kind, /* isReplayed= */ !remove).withRoom(room);
+    }
+  }
+
   /// A write that changes the `SsoPolicy`.
   sealed interface SsoPolicyWrite extends OperatorWrite {}
 

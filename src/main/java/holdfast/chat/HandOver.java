@@ -2,6 +2,7 @@ package holdfast.chat;
 
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AccountKind;
+import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
@@ -25,7 +26,8 @@ public record HandOver(
   /// @param owner the account that gets the room, or 0
   /// @param isForSuccessor whether `owner` gets it as the named successor, and not by seniority
   /// @param isShared whether another owner remains
-  /// @param isSolitary whether it has no other member, and so can be deleted with the account
+  /// @param isSolitary whether it has no other member and no hold, and so can be deleted with the
+  ///   account
   /// @param webhooks the account's working webhooks in the room. They end, unless `isForSuccessor`
   public record RoomTransfer(
       long room,
@@ -89,8 +91,7 @@ public record HandOver(
     // Disabling an account again promotes no heir.
     Optional<RoomMember> heir = ownership.heirOf(member).filter(_ -> isDeletion || isActive);
     long owner = isForSuccessor ? successor : heir.map(RoomMember::account).orElse(0L);
-    return new RoomTransfer(
-        room, owner, isForSuccessor, isShared, state.memberCount(room) == 1, webhooks);
+    return new RoomTransfer(room, owner, isForSuccessor, isShared, isDeletable(room, 1), webhooks);
   }
 
   private RoomTransfer left(long room) {
@@ -100,8 +101,12 @@ public record HandOver(
         isForSuccessor ? successor : 0,
         isForSuccessor,
         false,
-        state.memberCount(room) == 0,
+        isDeletable(room, 0),
         List.of());
+  }
+
+  private boolean isDeletable(long room, int members) {
+    return state.memberCount(room) == members && !state.isOnHold(ConversationId.room(room));
   }
 
   /// Returns whether the successor may become an owner of the room. A group is a conversation of

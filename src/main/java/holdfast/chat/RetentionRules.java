@@ -80,6 +80,7 @@ final class RetentionRules {
         ? message.seq() == lastDeleted.get(conversation).seq() + 1
         : message.seq() == state.expired(conversation).seq() + 1
             && !imports.isLocked(conversation)
+            && !state.isOnHold(conversation)
             && !hasEnded(conversation);
   }
 

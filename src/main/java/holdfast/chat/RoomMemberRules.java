@@ -195,8 +195,8 @@ final class RoomMemberRules {
   }
 
   /// Removes a departing member. If that member was the last owner, another member is promoted to
-  /// owner. If no members remain, the room is closed, unless it is archived, being imported, or
-  /// kept for its messages.
+  /// owner. If no members remain, the room is closed, unless it is archived, being imported, on
+  /// hold, or kept for its messages.
   void removeLeaver(ChatChange change, RoomMember leaver, RoomChangeDetail detail) {
     long room = leaver.room();
     long account = leaver.account();
@@ -208,6 +208,7 @@ final class RoomMemberRules {
     if (state.memberCount(room) == 0
         && !state.roomOptions(room).isArchived()
         && !awaitsMembers(room)
+        && !state.isOnHold(ConversationId.room(room))
         && !keepers.keeps(room)) {
       close(change, room, account);
     }

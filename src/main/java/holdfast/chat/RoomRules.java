@@ -4,6 +4,7 @@ import static holdfast.chat.model.Room.GENERAL;
 
 import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.model.ChatLimits;
+import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Preferences;
 import holdfast.chat.model.RejectionCode;
@@ -207,11 +208,12 @@ final class RoomRules {
   }
 
   /// Deletes those of `rooms` that the account owns and is alone in, and the empty private ones
-  /// that it was the last to leave.
+  /// that it was the last to leave. Skips rooms on hold, so that a hold never keeps an account
+  /// alive.
   void deleteSolitary(ChatChange change, long account, List<Long> rooms) {
     Set<Long> left = Set.copyOf(HandOver.roomsLeftLast(state, account));
     for (long room : rooms) {
-      if (members.awaitsMembers(room)) {
+      if (members.awaitsMembers(room) || (room > 0 && state.isOnHold(ConversationId.room(room)))) {
         continue;
       }
       if (state.member(room, account).isPresent() && state.memberCount(room) == 1) {

@@ -88,7 +88,7 @@ final class FileSelection {
           HumanUnits.utc(stored.time()),
           HumanUnits.size(stored.bytes()),
           stored.sender(),
-          stored.conversation().orElse("?"),
+          stored.conversation().orElse("?") + (stored.onHold() ? " (on hold)" : ""),
           TerminalSanitizer.line(stored.name().orElse("")));
     }
   }

@@ -17,19 +17,19 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
-/// The `room` commands, with which operators list and delete rooms.
+/// The `room` commands, with which operators list, hold and delete rooms.
 @Command(
     name = "room",
-    description = "List all rooms, or delete one.",
+    description = "List all rooms, put one on hold, or delete one.",
     footer = {
       "",
       "Exit status: 0 done, 4 rejected, 1 cancelled, result unknown or no server answers.",
-      "Examples: room list        room delete '#old-project'"
+      "Examples: room list        room hold '#dispute'        room delete '#old-project'"
     },
     scope = ScopeType.INHERIT,
     mixinStandardHelpOptions = true)
 final class RoomCommand extends ConfiguredCommand {
-  private static final String ROW = "%-24s  %-17s  %8s  %-23s  %-24s  %s%n";
+  private static final String ROW = "%-24s  %-26s  %8s  %-23s  %-24s  %s%n";
 
   /// Number of rooms requested per page.
   private static final int PAGE = 50;
@@ -77,7 +77,9 @@ final class RoomCommand extends ConfiguredCommand {
       out.printf(
           ROW,
           room.room(),
-          (room.isPrivate() ? "private" : "public") + (room.archived() ? ", archived" : ""),
+          (room.isPrivate() ? "private" : "public")
+              + (room.archived() ? ", archived" : "")
+              + (room.onHold() ? ", on hold" : ""),
           room.messages(),
           room.lastMessage().map(HumanUnits::utc).orElse("none"),
           names(room.owners()),
@@ -102,6 +104,29 @@ final class RoomCommand extends ConfiguredCommand {
 
   @Command(
       description = {
+        "Put a room on hold: retention skips it, and nothing in it can be deleted or edited.",
+        "Its members can still post, and can see the hold."
+      })
+  int hold(
+      @Parameters(paramLabel = "#ROOM") String name,
+      @Option(
+              names = "--remove",
+              description = "Lift the hold. Retention then deletes the room's old messages.")
+          boolean remove)
+      throws Exception {
+    UserAdmin.SetHold request =
+        new UserAdmin.SetHold(OperatorClient.idempotentHeader(), UserCommand.room(name), remove);
+    ask(request, OkPayload.Written.class);
+    printLine(
+        request.room()
+            + (remove
+                ? " is not on hold: its messages can be deleted and edited, and retention applies to them"
+                : " is on hold: nothing in it can be deleted or edited, and retention skips it"));
+    return 0;
+  }
+
+  @Command(
+      description = {
         "Delete a room with its messages and files, for all its members.",
         "This cannot be undone. Existing backups keep their copies."
       })
@@ -117,6 +142,11 @@ final class RoomCommand extends ConfiguredCommand {
     }
     if (found.isEmpty()) {
       printError("no room is named " + request.room());
+      return ExitStatus.REJECTED;
+    }
+    if (found.get().onHold()) {
+      printError(
+          "%s is on hold; `room hold '%1$s' --remove` lifts the hold".formatted(request.room()));
       return ExitStatus.REJECTED;
     }
     String what =

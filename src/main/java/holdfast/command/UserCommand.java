@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import java.util.LongSummaryStatistics;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
@@ -595,20 +596,35 @@ final class UserCommand extends ConfiguredCommand {
         && !isConfirmed("delete %s permanently".formatted(total))) {
       return ExitStatus.FAILED;
     }
+    LongSummaryStatistics held = new LongSummaryStatistics();
     try (OperatorClient client = client()) {
       selection.forEachPage(
           client,
           first,
-          delete ? files -> remove(client, files) : files -> FileSelection.print(files, out));
+          delete ? files -> remove(client, files, held) : files -> FileSelection.print(files, out));
     }
-    printLine(delete ? "deleted " + total : total);
-    return 0;
+    if (held.getCount() == 0) {
+      printLine(delete ? "deleted " + total : total);
+      return 0;
+    }
+    printLine(
+        "deleted %s, and kept %s in rooms on hold"
+            .formatted(
+                FileSelection.total(
+                    first.count().orElseThrow() - held.getCount(),
+                    first.bytes().orElseThrow() - held.getSum()),
+                FileSelection.total(held.getCount(), held.getSum())));
+    return ExitStatus.REJECTED;
   }
 
-  private static void remove(OperatorClient client, List<OkPayload.StoredFileInfo> files)
+  /// Deletes `files`, except for those in rooms on hold, whose sizes it adds to `held`.
+  private static void remove(OperatorClient client, List<OkPayload.StoredFileInfo> files, LongSummaryStatistics held)
       throws Exception {
-    List<String> ids = files.stream().map(OkPayload.StoredFileInfo::file).toList();
-    client.ask(new UserAdmin.RemoveFiles(header(), ids), OkPayload.Written.class);
+    files.stream().filter(OkPayload.StoredFileInfo::onHold).forEach(file -> held.accept(file.bytes()));
+    List<String> ids = files.stream().filter(file -> !file.onHold()).map(OkPayload.StoredFileInfo::file).toList();
+    if (!ids.isEmpty()) {
+      client.ask(new UserAdmin.RemoveFiles(header(), ids), OkPayload.Written.class);
+    }
   }
 
   @Command(

@@ -59,6 +59,7 @@ record SolitaryRooms(Screen screen, Output output, ChatClient client) {
     List<OkPayload.RoomInfo> all = new ArrayList<>();
     ChatClient.await(Listing.rooms("*").forEach(client::ask, page -> all.addAll(page.rooms())));
     return all.stream()
+        .filter(one -> !one.onHold())
         .filter(one ->
             one.member()
                 ? one.members() == 1 && isOwned(one.room())

@@ -22,6 +22,11 @@ public final class AccessReport {
         lines.add(heading(change) + ": " + String.join(", ", names));
       }
     }
+    if (!changes.holds().isEmpty()) {
+      lines.add(
+          "put on hold since, and restored on hold: "
+              + String.join(", ", changes.holds().values().stream().sorted().toList()));
+    }
     for (AccessChanges.Kind kind : AccessChanges.Kind.values()) {
       if (changes.regained().containsKey(kind)) {
         lines.add(heading(kind) + ": " + String.join(", ", changes.regained().get(kind)));
@@ -32,7 +37,7 @@ public final class AccessReport {
                 ? "this machine's data ends at %s. Repeat any later changes"
                     .formatted(HumanUnits.utc(changes.knownUntil().getAsLong()))
                 : "this machine has no readable, later data of that cluster to compare with. Repeat any later changes")
-            + " that keep people out or remove text: disabled, deleted, erased or external accounts, changed passwords, revoked invite codes and webhooks, bans, rooms made private, and deleted rooms and messages");
+            + " that keep people out or remove text: disabled, deleted, erased or external accounts, changed passwords, revoked invite codes and webhooks, bans, rooms made private, and deleted rooms and messages. Also repeat any later holds");
     return lines;
   }
 
@@ -58,6 +63,8 @@ public final class AccessReport {
       case SETTING -> "settings that become less strict again";
       case PUBLIC_ROOM -> "rooms that were made private, and are public again";
       case DELETED_ROOM -> "deleted rooms that return (`room delete '#ROOM'`)";
+      case HELD_CONTENT ->
+          "rooms on hold, whose content after the backup is only in the replaced data (keep its directory)";
       case REMOVED_TEXT -> "deleted or edited messages whose earlier text returns, by sender";
     };
   }

@@ -181,10 +181,10 @@ final class WebPageOutcomesIT {
     ann.go("town/about");
     page.getByLabel("Only moderators can post").check();
     awaitPosting("moderators");
-    page.getByLabel("The history is kept").check();
+    page.getByLabel("The history stays visible").check();
     awaitPosting("nobody");
     page.reload();
-    page.getByLabel("The history is kept").uncheck();
+    page.getByLabel("The history stays visible").uncheck();
     awaitPosting("moderators");
     bob.error("FORBIDDEN", "SEND", "{'to':'#town','text':'may I?'}");
   }

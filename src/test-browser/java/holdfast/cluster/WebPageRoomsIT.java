@@ -142,7 +142,7 @@ final class WebPageRoomsIT {
     assertThat(ann.button("Withdraw the invitation of bob")).hasCount(0);
     bob.error("NO_SUCH_ROOM", "JOIN_ROOM", "{'room':'#plans'}");
 
-    text("The history is kept").click();
+    text("The history stays visible").click();
     text("This room is archived").waitFor();
   }
 

@@ -284,6 +284,7 @@ public final class SampleRequests {
         new UserAdmin.SetRegistration(header, "guests"),
         new UserAdmin.SetReadOnly(header, true),
         new UserAdmin.SetRetention(header, 365),
+        new UserAdmin.SetHold(header, "#r", false),
         new UserAdmin.Retention(header, Optional.of(7L)),
         new UserAdmin.SetSsoRequired(header, true),
         new UserAdmin.SetSsoExempt(header, "bob", true),

@@ -70,6 +70,7 @@ final class IdTranslationTest {
         new Command.EndAccountSession(9, OPERATOR, 2L + more, 5),
         new Command.GiveRoom(9, OPERATOR, 3L + more, 2L + more),
         new Command.RemoveRoom(9, OPERATOR, 3L + more),
+        new Command.SetHold(9, OPERATOR, 3L + more, false),
         new Command.RemoveAccount(9, OPERATOR, 2L + more, List.of(3L + more), true),
         new Command.EraseAccount(9, OPERATOR, 2L + more, List.of(3L + more), true),
         new Command.RemoveMessages(
@@ -137,6 +138,7 @@ final class IdTranslationTest {
             new Command.CreateAdministrator(9, OPERATOR, "anna", "hash"),
             new Command.SetReadOnly(9, OPERATOR, true),
             new Command.SetRetention(9, OPERATOR, 1),
+            new Command.SetHold(9, OPERATOR, 3, true),
             new Command.SetSsoRequired(9, OPERATOR, false),
             new Command.SetSsoExempt(9, OPERATOR, 2, false),
             TestCommands.announce(9, OPERATOR, "soon"));

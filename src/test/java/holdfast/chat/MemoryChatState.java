@@ -725,6 +725,7 @@ public final class MemoryChatState implements ChatState {
 
   @Override
   public void closeRoom(long id, long now) {
+    checkNotOnHold(ConversationId.room(id));
     Room old = existing(rooms, id);
     Check.that(!old.closed() && rowsOf(members, id).isEmpty(), "%s is closed", old);
     put(rooms, id, new Room(id, old.name(), old.topic(), old.isPrivate(), true, old.pins()));
@@ -754,6 +755,11 @@ public final class MemoryChatState implements ChatState {
     return conversation.isRoom() && onHold.getOrDefault(conversation.roomId(), false);
   }
 
+  /// Fails a rule that removes or replaces content despite a hold, in any test or simulation.
+  private void checkNotOnHold(ConversationId conversation) {
+    Check.that(!isOnHold(conversation), "%s is changed despite its hold", conversation);
+  }
+
   @Override
   public void setOnHold(long room, boolean isOnHold) {
     put(onHold, room, isOnHold);
@@ -780,6 +786,7 @@ public final class MemoryChatState implements ChatState {
 
   @Override
   public void setTopic(long id, String topic) {
+    checkNotOnHold(ConversationId.room(id));
     Room old = existing(rooms, id);
     put(rooms, id, new Room(id, old.name(), topic, old.isPrivate(), old.closed(), old.pins()));
   }
@@ -948,6 +955,7 @@ public final class MemoryChatState implements ChatState {
   }
 
   private void revise(Message old, MessageContent content, long edited, boolean deleted) {
+    checkNotOnHold(old.conversation());
     replace(
         new Message(
             old.id(),
@@ -978,6 +986,7 @@ public final class MemoryChatState implements ChatState {
   @Override
   public void purgeMessage(long message) {
     Message old = existing(messageById, message);
+    checkNotOnHold(old.conversation());
     int at = Collections.binarySearch(messages, old, Comparator.comparingLong(Message::id));
     messages.remove(at);
     journal.recordUndo(() -> messages.add(at, old));
@@ -1066,6 +1075,7 @@ public final class MemoryChatState implements ChatState {
 
   @Override
   public void removeReaction(Reaction reaction) {
+    checkNotOnHold(existing(messageById, reaction.message()).conversation());
     Map<Long, Reaction> rows = existing(reactions, reaction.message());
     remove(rows, reaction.id());
     if (rows.isEmpty()) {
@@ -1436,6 +1446,9 @@ public final class MemoryChatState implements ChatState {
 
   @Override
   public void setRoomOptions(long room, RoomOptions options) {
+    if (!options.title().equals(roomOptions(room).title())) {
+      checkNotOnHold(ConversationId.room(room));
+    }
     put(roomOptions, room, options);
   }
 

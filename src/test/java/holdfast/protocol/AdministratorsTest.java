@@ -92,6 +92,7 @@ final class AdministratorsTest {
       REMOVE_MESSAGES
       RETENTION
       SET_RETENTION
+      SET_HOLD
       SET_SSO_REQUIRED
       SET_SSO_EXEMPT
       SURVIVE

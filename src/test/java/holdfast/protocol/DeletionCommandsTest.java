@@ -3,6 +3,7 @@ package holdfast.protocol;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.command.HoldfastCommand;
 import holdfast.protocol.TestServers.TestUser;
@@ -68,6 +69,31 @@ final class DeletionCommandsTest {
                       .toList()))
           .toList()
           .reversed();
+    }
+  }
+
+  @Test
+  void aHoldIsListedAuditedAndExplainedAndItsRejectedWithdrawalCanBeRepeated() throws Exception {
+    String named = "{'pattern':'#hold-it'}";
+    try (RawClient owner = servers.as(servers.newUser("holder"), 1)) {
+      create(owner, "#hold-it", false);
+      owner.ok("SEND", "{'to':'#hold-it','text':'oops'}", "'request_id':'m'");
+      run(0, "retention", "365", "--yes");
+      assertEquals(365, owner.ok("ROOMS", named).at("/rooms/0/retention_days").asInt());
+
+      run(0, "room", "hold", "#hold-it");
+      assertEquals(List.of("hold_room #hold-it"), audit(1));
+      assertTrue(run(0, "room", "list", "hold-it").contains("on hold"));
+      JsonNode shown = owner.ok("ROOMS", named).at("/rooms/0");
+      assertTrue(shown.path("on_hold").asBoolean() && !shown.has("retention_days"));
+      assertTrue(run(4, "room", "delete", "#hold-it", "--yes").contains("on hold"));
+      owner.error("FORBIDDEN", "WITHDRAW", "{}", "'request_id':'m'");
+
+      run(0, "room", "hold", "#hold-it", "--remove");
+      owner.ok("WITHDRAW", "{}", "'request_id':'m'");
+      assertEquals(List.of("secret"), texts(owner, "#hold-it"));
+    } finally {
+      run(0, "retention", "off");
     }
   }
 

@@ -550,6 +550,9 @@ public final class ErrorTable {
       SET_RETENTION | alice | {'days':7} | FORBIDDEN
       SET_RETENTION | operator | {'days':6} | BAD_REQUEST
       SET_RETENTION | operator | {} | BAD_REQUEST
+      SET_HOLD | alice | {'room':'#open'} | FORBIDDEN
+      SET_HOLD | operator | {} | BAD_REQUEST
+      SET_HOLD | operator | {'room':'#over'} | NO_SUCH_ROOM
 
       PREVIEW_HAND_OVER | alice | {'username':'bob'} | FORBIDDEN
       PREVIEW_HAND_OVER | operator | {'username':'bob','successor':'bob'} | BAD_REQUEST

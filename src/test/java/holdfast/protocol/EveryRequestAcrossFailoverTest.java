@@ -55,6 +55,7 @@ final class EveryRequestAcrossFailoverTest {
           "GIVE_ROOM",
           "RETENTION",
           "SET_RETENTION",
+          "SET_HOLD",
           "PREVIEW_HAND_OVER",
           "SET_BOT",
           "ALL_ROOMS",

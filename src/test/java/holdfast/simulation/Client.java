@@ -398,6 +398,14 @@ final class Client {
       long ageMs = made % 5 == 0 ? 0 : 1;
       return request(0, "retention", key -> time -> new Command.SetRetention(time, key, ageMs));
     }
+    if (made % 15 == 4 && hasVersion(Command.VERSION_1_6)) {
+      Optional<Long> room = world.knownIds().anyRoom(random);
+      boolean remove = made % 45 == 34;
+      if (room.isPresent()) {
+        return request(
+            0, "hold", key -> time -> new Command.SetHold(time, key, room.get(), remove));
+      }
+    }
     if (made % 15 == 8 && hasVersion(Command.VERSION_1_6)) {
       long other = world.knownIds().anyAccount(random).orElse(self);
       boolean remove = made % 2 == 1;

@@ -44,6 +44,7 @@ final class SimulationTest {
           "SetInviteCode",
           "SetRegistration",
           "SetRetention",
+          "SetHold",
           "Expire",
           "DeleteRoom",
           "RemoveRoom",

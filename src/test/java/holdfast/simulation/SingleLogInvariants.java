@@ -264,6 +264,14 @@ final class SingleLogInvariants extends Invariants {
   @Override
   protected void firstApplied(Request request, LogEntry entry, ApplyResult applied) {
     List<Outcome> before = outcomes.computeIfAbsent(request.name(), _ -> new ArrayList<>());
+    // A rejected withdrawal does not use up its request id, so its retry is decided again.
+    if (request.at().apply(0) instanceof Command.Withdraw
+        && !before.isEmpty()
+        && before.getLast() instanceof Outcome.Rejected
+        && !applied.duplicate()) {
+      before.add(applied.outcome());
+      return;
+    }
     boolean forgotten =
         applied.outcome() instanceof Outcome.Rejected rejected
             && rejected.code() == RejectionCode.FORGOTTEN;

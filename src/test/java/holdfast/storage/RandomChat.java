@@ -276,6 +276,9 @@ public final class RandomChat {
   private Command byOperator() {
     long whom = pick(model.accountIds());
     RequestKey request = request(0);
+    if (requests % 3 == 0 && model.state().commandVersion() >= Command.VERSION_1_6) {
+      return new Command.SetHold(time, request, room(), requests % 2 == 0);
+    }
     return switch (random.nextInt(9)) {
       case 5 -> new Command.GiveRoom(time, request, room(), whom);
       case 2 ->

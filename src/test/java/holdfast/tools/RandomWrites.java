@@ -110,6 +110,7 @@ final class RandomWrites {
       SET_BOT {'username':'$user','remove':$flag}
       REMOVE_MESSAGES {'username':'$user'}
       SET_RETENTION {'days':7}
+      SET_HOLD {'room':'$room','remove':$flag}
       ANNOUNCE {'text':'news $n'}
       REMOVE_FILES {'files':['$secret']}
       SET_SSO_REQUIRED {'required':$flag}

@@ -411,7 +411,8 @@ class ClientCodecTest {
                     new OkPayload.RoomAccounts(1, 1, List.of("anna")),
                     3,
                     Optional.of(5L),
-                    1)),
+                    1,
+                    false)),
             false),
         new OkPayload.Retention(7, Optional.of("restore"), Optional.of(5L), 3),
         new OkPayload.History(List.of(), false, Optional.empty(), 4),
@@ -434,7 +435,7 @@ class ClientCodecTest {
         new OkPayload.StoredFiles(
             List.of(
                 new OkPayload.StoredFileInfo(
-                    "a".repeat(32), "bob", 5, 9, Optional.of("a.png"), Optional.of("#r"))),
+                    "a".repeat(32), "bob", 5, 9, Optional.of("a.png"), Optional.of("#r"), false)),
             Optional.of(2L),
             Optional.of(900L),
             Optional.of("s1.7")),
@@ -850,6 +851,7 @@ class ClientCodecTest {
             "REMOVE_MESSAGES",
             "RETENTION",
             "SET_RETENTION",
+            "SET_HOLD",
             "SET_SSO_REQUIRED",
             "SET_SSO_EXEMPT",
             "SET_EXTERNAL",

@@ -197,6 +197,7 @@ public class CommandCodecTest {
             true),
         new Command.SetRegistration(TIME, BY_OPERATOR, Registration.GUESTS),
         new Command.SetRetention(TIME, BY_OPERATOR, 604_800_000),
+        new Command.SetHold(TIME, BY_OPERATOR, 9, false),
         new Command.SetSsoRequired(TIME, BY_OPERATOR, true),
         new Command.SetSsoExempt(TIME, BY_OPERATOR, 7, false),
         new Command.EraseAccount(TIME, BY_OPERATOR, 7, List.of(3L), true),

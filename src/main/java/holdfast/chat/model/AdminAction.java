@@ -52,6 +52,8 @@ public record AdminAction(
     RESUME_WRITES,
     /// `detail` is the age in days, or 0 if retention was turned off.
     SET_RETENTION,
+    HOLD_ROOM,
+    LIFT_HOLD,
     /// `detail` is the number of messages that retention deleted in the day that began at `time`.
     EXPIRE_MESSAGES,
     REQUIRE_SSO,

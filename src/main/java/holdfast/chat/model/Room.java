@@ -13,6 +13,10 @@ public record Room(
   /// The name of the room that new accounts join.
   public static final String GENERAL = "#general";
 
+  /// The error message for a change that a hold forbids. See `HoldRules`.
+  public static final String ON_HOLD =
+      "the room is on hold: nothing in it can be deleted or edited until an operator lifts the hold";
+
   public Room {
     pins = List.copyOf(pins);
   }

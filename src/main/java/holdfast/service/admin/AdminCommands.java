@@ -111,6 +111,9 @@ final class AdminCommands {
               key,
               names.administeredRoom(give.room(), key.account()),
               names.account(give.username()));
+      case UserAdmin.SetHold set ->
+          new Command.SetHold(
+              UNSTAMPED, key, names.administeredRoom(set.room(), key.account()), set.remove());
       case UserAdmin.RemoveRoom remove ->
           new Command.RemoveRoom(
               UNSTAMPED, key, names.administeredRoom(remove.room(), key.account()));

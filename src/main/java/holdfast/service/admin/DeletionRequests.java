@@ -59,7 +59,8 @@ final class DeletionRequests {
         accounts(summary.members()),
         summary.messages(),
         summary.lastMessage(),
-        summary.deletedMessages());
+        summary.deletedMessages(),
+        summary.isOnHold());
   }
 
   private static OkPayload.RoomAccounts accounts(RoomReads.Accounts accounts) {

@@ -135,10 +135,10 @@ final class FileRequests {
   }
 
   private OkPayload.StoredFileInfo describe(LiveFile held, long by) {
+    Optional<ConversationId> place =
+        reads.run(view -> view.messages().withId(held.message())).map(Message::conversation);
     Optional<ConversationId> readable =
-        reads
-            .run(view -> view.messages().withId(held.message()))
-            .map(Message::conversation)
+        place
             .filter(conversation ->
                 by == UserRequests.OPERATOR || reads.isParticipant(by, conversation));
     long viewer = by == UserRequests.OPERATOR ? held.account() : by;
@@ -151,6 +151,7 @@ final class FileRequests {
         readable.map(conversation ->
             conversation.isRoom()
                 ? names.roomName(conversation.roomId())
-                : "@" + names.accountName(conversation.other(viewer))));
+                : "@" + names.accountName(conversation.other(viewer))),
+ place.filter(one -> reads.run(view -> view.rows().isOnHold(one))).isPresent());
   }
 }

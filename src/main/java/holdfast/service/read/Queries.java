@@ -19,6 +19,7 @@ import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.Preferences;
+import holdfast.chat.model.Retention;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomOptions;
@@ -603,9 +604,12 @@ public final class Queries {
                     request.limit()));
     Map<Long, Long> externals = reads.run(view -> view.lists().externalMembers());
     List<OkPayload.RoomInfo> rooms = new ArrayList<>();
+    long retentionDays = Retention.ofPreference(reads.preference(0, Retention.PREFERENCE)).days();
     long bytes = 0;
     for (RoomRow row : page.items()) {
       RoomOptions options = reads.run(view -> view.rows().roomOptions(row.room().id()));
+      boolean isOnHold =
+          reads.run(view -> view.rows().isOnHold(ConversationId.room(row.room().id())));
       boolean isNamedByOwner =
           row.room().name().equals(roomPattern(request.pattern()))
               && reads
@@ -623,9 +627,9 @@ public final class Queries {
               OkPayload.RoomOptionsInfo.of(options),
               externals.getOrDefault(row.room().id(), 0L),
               options.isArchived() && reads.run(view -> view.rooms().wasReadOnly(row.room().id())),
-              isNamedByOwner
-                  ? reads.run(view -> view.rooms().deletedMessages(row.room().id()))
-                  : 0);
+              isNamedByOwner ? reads.run(view -> view.rooms().deletedMessages(row.room().id())) : 0,
+              isOnHold,
+              isOnHold ? 0 : retentionDays);
       bytes += budget.bytesOf(shown);
       if (!rooms.isEmpty() && bytes > budget.pageBytes()) {
         return new OkPayload.Rooms(rooms, true);

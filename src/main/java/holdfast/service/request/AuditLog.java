@@ -150,6 +150,8 @@ public final class AuditLog {
           Optional.of("make %s an owner of %s".formatted(r.username(), r.room()));
       case UserAdmin.AllRooms r ->
           r.after().isPresent() ? Optional.empty() : Optional.of("list rooms");
+      case UserAdmin.SetHold r ->
+          Optional.of((r.remove() ? "lift the hold of %s" : "put %s on hold").formatted(r.room()));
       case UserAdmin.RemoveRoom r -> Optional.of("delete room " + r.room());
       case UserAdmin.RemoveAccount r ->
           Optional.of("delete account " + r.username() + naming("successor", r.successor()));

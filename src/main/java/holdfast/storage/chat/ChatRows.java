@@ -153,7 +153,7 @@ public final class ChatRows {
   }
 
   /// Returns the SQL for `room.on_hold`, which is 0 until the schema has that column.
-  static String holdColumn(Sqlite main) {
+  public static String holdColumn(Sqlite main) {
     return Schema.isAtLeast(main, Schema.VERSION_1_6) ? "on_hold" : "0";
   }
 

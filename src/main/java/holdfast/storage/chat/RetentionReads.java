@@ -61,7 +61,7 @@ public final class RetentionReads {
 
   /// Returns the conversation's oldest message if `RetentionRules` would delete it now.
   public Optional<Due> oldest(ConversationId conversation, Cutoff cutoff) {
-    return hasEnded(conversation)
+    return isExempt(conversation)
         ? Optional.empty()
         : at(conversation, index.expired(conversation).seq() + 1, cutoff)
             .filter(_ -> !new ImportRows(main).locked().contains(conversation));
@@ -69,7 +69,7 @@ public final class RetentionReads {
 
   /// Returns the message that follows `due` in its conversation, if it is old enough.
   public Optional<Due> after(Due due, Cutoff cutoff) {
-    return hasEnded(due.conversation)
+    return isExempt(due.conversation)
         ? Optional.empty()
         : at(due.conversation, due.seq + 1, cutoff);
   }
@@ -83,7 +83,7 @@ public final class RetentionReads {
   /// binary search.
   public long count(ConversationId conversation, Cutoff cutoff) {
     long expired = index.expired(conversation).seq();
-    if (hasEnded(conversation) || at(conversation, expired + 1, cutoff).isEmpty()) {
+    if (isExempt(conversation) || at(conversation, expired + 1, cutoff).isEmpty()) {
       return 0;
     }
     long due = expired + 1;
@@ -107,7 +107,9 @@ public final class RetentionReads {
         .map(id -> new Due(id, conversation, seq));
   }
 
-  private boolean hasEnded(ConversationId conversation) {
-    return ConversationIndex.hasEnded(main, conversation.low(), conversation.high());
+  /// Returns whether the conversation has ended, or is on hold.
+  private boolean isExempt(ConversationId conversation) {
+    return ConversationIndex.hasEnded(main, conversation.low(), conversation.high())
+        || new ChatRows(main).isOnHold(conversation);
   }
 }

@@ -33,7 +33,8 @@ public final class RoomReads {
       Accounts members,
       long messages,
       long deletedMessages,
-      Optional<Long> lastMessage) {}
+      Optional<Long> lastMessage,
+      boolean isOnHold) {}
 
   /// Some of a room's members.
   ///
@@ -121,7 +122,8 @@ public final class RoomReads {
         accounts(room.id(), "1"),
         last - index.expired(conversation).seq(),
         deletedMessages(room.id()),
-        new VerifiedMessages(main, index).at(conversation, last).map(Message::sentAt));
+        new VerifiedMessages(main, index).at(conversation, last).map(Message::sentAt),
+        new ChatRows(main).isOnHold(conversation));
   }
 
   private Accounts accounts(long room, String condition) {

@@ -36,11 +36,13 @@ import java.util.stream.Stream;
 /// @param lockouts the backup's enabled accounts that were disabled or deleted since
 /// @param regained what else the backup allows and later data does not, as sorted names. It omits
 ///   the permissions of accounts that stay disabled
+/// @param holds the names of the backup's rooms that were put on hold since, by id
 /// @param knownUntil the time of the newest data that could be compared, in ms since the epoch
 /// @param repeated the sorted names of the accounts with other changes that the restore repeats
 public record AccessChanges(
     List<Lockout> lockouts,
     Map<Kind, List<String>> regained,
+    Map<Long, String> holds,
     OptionalLong knownUntil,
     LaterAccounts later,
     Map<Repeated, List<String>> repeated) {
@@ -50,6 +52,7 @@ public record AccessChanges(
     lockouts = List.copyOf(lockouts);
     regained = Map.copyOf(regained);
     repeated = Map.copyOf(repeated);
+    holds = Map.copyOf(holds);
   }
 
   /// An account that stays locked out.
@@ -75,7 +78,9 @@ public record AccessChanges(
     SETTING,
     PUBLIC_ROOM,
     DELETED_ROOM,
-    REMOVED_TEXT
+    REMOVED_TEXT,
+    /// A room on hold, whose later content only the replaced data has.
+    HELD_CONTENT
   }
 
   /// One permission, or for [Kind#BAN] one prohibition.
@@ -88,7 +93,7 @@ public record AccessChanges(
     }
   }
 
-  private record RoomState(String name, boolean isPrivate, boolean isClosed) {}
+  private record RoomState(String name, boolean isPrivate, boolean isClosed, boolean isOnHold) {}
 
   /// The part of a database that decides who gets in, and what they can read.
   ///
@@ -164,6 +169,7 @@ public record AccessChanges(
     return new AccessChanges(
         lockouts,
         regained,
+        holds(then, newestFirst),
         newestFirst.stream().mapToLong(Access::time).max(),
         since,
         Map.of(
@@ -173,6 +179,18 @@ public record AccessChanges(
             sorted(externals),
             Repeated.BOT,
             sorted(bots)));
+  }
+
+  /// Returns the holds that the backup lacks. One in any of the later databases counts, because the
+  /// newest may come from the other side of a split.
+  private static Map<Long, String> holds(Access then, List<Access> later) {
+    return then.rooms().entrySet().stream()
+        .filter(room -> !room.getValue().isClosed() && !room.getValue().isOnHold())
+        .filter(room ->
+            later.stream()
+                .anyMatch(
+                    one -> one.rooms().getOrDefault(room.getKey(), room.getValue()).isOnHold()))
+        .collect(Collectors.toMap(Map.Entry::getKey, room -> room.getValue().name()));
   }
 
   private static List<String> sorted(Map<Long, String> names) {
@@ -212,6 +230,9 @@ public record AccessChanges(
         .forEach((id, room) ->
             exposure(room, later.rooms().getOrDefault(id, room))
                 .ifPresent(kind -> found.add(new Grant(kind, id.toString(), 0, room.name()))));
+    later.rooms().values().stream()
+        .filter(room -> room.isOnHold() && later.time() > then.time())
+        .forEach(room -> found.add(new Grant(Kind.HELD_CONTENT, room.name(), 0, room.name())));
     return found;
   }
 
@@ -267,11 +288,12 @@ public record AccessChanges(
     ChatRows rows = new ChatRows(sqlite);
     Map<Long, RoomState> rooms = new HashMap<>();
     sqlite
-        .prepare("SELECT id, name, private, closed FROM room")
+        .prepare("SELECT id, name, private, closed, " + ChatRows.holdColumn(sqlite) + " FROM room")
         .visit(row -> {
           rooms.put(
               row.getLong(1),
-              new RoomState(row.getString(2), row.getLong(3) != 0, row.getLong(4) != 0));
+              new RoomState(
+                  row.getString(2), row.getLong(3) != 0, row.getLong(4) != 0, row.getLong(5) != 0));
           return true;
         });
     return new Access(

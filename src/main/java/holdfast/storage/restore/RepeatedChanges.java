@@ -28,8 +28,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Repeats in a restored database what has happened to its accounts since the backup: bot marks,
-/// hand-overs, external accounts, lockouts and erasures. It uses the state machine's rules, but no
+/// Repeats in a restored database what has happened since the backup: bot marks,
+/// hand-overs, external accounts, lockouts, erasures and holds. It uses the state machine's rules, but no
 /// log entries, because users can sign in before the new cluster has a primary. A change that the
 /// rules reject in the older state is skipped.
 final class RepeatedChanges {
@@ -60,17 +60,17 @@ final class RepeatedChanges {
 
   /// Changes the database in one transaction, and migrates it if a change needs that.
   static void apply(Sqlite sqlite, ReplacedData replaced) {
-    if (!replaced.disabled().isEmpty() || !replaced.later().accounts().isEmpty()) {
+    if (!replaced.disabled().isEmpty() || !replaced.later().accounts().isEmpty() || !replaced.holds().isEmpty()) {
       RepeatedChanges changes = new RepeatedChanges(sqlite, replaced.later());
-      sqlite.inTransaction(() -> changes.repeat(replaced.disabled()));
+      sqlite.inTransaction(() -> changes.repeat(replaced.disabled(), replaced.holds()));
     }
   }
 
-  private void repeat(List<Lockout> lockouts) {
+  private void repeat(List<Lockout> lockouts, List<Long> holds) {
     List<Long> externals = accounts(row -> row.kind() == AccountKind.EXTERNAL);
     List<Long> bots = accounts(row -> row.kind() == AccountKind.BOT);
     List<Long> erased = accounts(LaterAccounts.Row::isErased);
-    if (!externals.isEmpty() || !bots.isEmpty() || !erased.isEmpty()) {
+    if (!externals.isEmpty() || !bots.isEmpty() || !erased.isEmpty() || !holds.isEmpty()) {
       ChatMachine.upgradeOffline(chat);
     }
     Set<Long> leavers = new TreeSet<>(externals);
@@ -87,6 +87,8 @@ final class RepeatedChanges {
       ChatMachine.disableOffline(chat, ++id, one.account(), one.time());
     }
     erased.forEach(this::erase);
+    // Holds come last: an erasure that was completed came before the hold of any room that it changed.
+    holds.forEach(room -> write(new Command.SetHold(time, OPERATOR, room, /* remove= */ false)));
     deleteEvents();
   }
 

@@ -15,14 +15,16 @@ import java.util.Optional;
 /// @param clusters the ids of their clusters, and of the clusters that those have replaced
 /// @param term their highest term, which the new cluster's timeline must exceed
 /// @param disabled the accounts that the new cluster starts with as disabled
+/// @param holds the rooms that it starts with on hold, besides those of the backup
 public record ReplacedData(
-    List<String> clusters, long term, List<AccessChanges.Lockout> disabled, LaterAccounts later) {
+    List<String> clusters, long term, List<AccessChanges.Lockout> disabled, LaterAccounts later, List<Long> holds) {
   public static final ReplacedData NONE =
-      new ReplacedData(List.of(), 0, List.of(), LaterAccounts.NONE);
+      new ReplacedData(List.of(), 0, List.of(), LaterAccounts.NONE, List.of());
 
   public ReplacedData {
     clusters = List.copyOf(clusters);
     disabled = List.copyOf(disabled);
+    holds = List.copyOf(holds);
   }
 
   /// Reads `directories`, in which no server may be running.
@@ -39,7 +41,7 @@ public record ReplacedData(
             clusters.addAll(summary.replaces().ids());
           });
     }
-    return new ReplacedData(clusters, term, changes.lockouts(), changes.later());
+    return new ReplacedData(clusters, term, changes.lockouts(), changes.later(), List.copyOf(changes.holds().keySet()));
   }
 
   private static Optional<LogFiles> logOf(Path directory) {

@@ -12,6 +12,7 @@ import { attempt } from './message.js';
 import { Bans, Invite, Members } from './members.js';
 import { Panel } from './panel.js';
 import { useUser } from './person.js';
+import { Retention } from './retention.js';
 import { TITLE_MAX } from './rooms.js';
 import { lastSeenText } from './time.js';
 import { Webhooks } from './webhooks.js';
@@ -33,6 +34,7 @@ function AboutRoom({ open }) {
   const isGroup = useChat(state => conversationOf(state, name)?.isGroup);
   return html`
     <${Topic} name=${name} room=${room} />
+    <${Retention} key=${name} name=${name} />
     <${Mute} name=${name} />
     ${room?.role === 'owner' && html`<${Title} key=${name} name=${name} /><${Posting} name=${name} /><${Privacy} name=${name} isPrivate=${room.private} />`}
     <${Members} open=${open} />
@@ -178,7 +180,7 @@ function Posting({ name }) {
     <section>
       <${Switch} label="Read-only" hint="Only moderators can post. Everyone can react."
         checked=${posting === 'moderators'} change=${on => setRoom(name, { posting: on ? 'moderators' : 'members' })} disabled=${posting === 'nobody'} />
-      <${Switch} label="Archived" hint="Nobody can post. The history is kept." checked=${posting === 'nobody'} change=${archive} />
+      <${Switch} label="Archived" hint="Nobody can post. The history stays visible." checked=${posting === 'nobody'} change=${archive} />
     </section>`;
 }
 

@@ -4,6 +4,7 @@ import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
+import holdfast.chat.HoldInvariant;
 import holdfast.chat.MemoryChatState;
 import holdfast.chat.OwnershipInvariant;
 import holdfast.chat.SearchQuery;
@@ -42,7 +43,11 @@ public final class ChatModel {
   public ApplyResult apply(Command command) {
     lastId++;
     ApplyResult applied =
-        OwnershipInvariant.check(state, rooms, command, () -> machine.apply(lastId, command));
+        OwnershipInvariant.check(
+            state,
+            rooms,
+            command,
+            () -> HoldInvariant.check(state, rooms, command, () -> machine.apply(lastId, command)));
     if (!applied.duplicate() && state.account(lastId).isPresent()) {
       accounts.add(lastId);
     }

@@ -157,7 +157,7 @@ final class DirectorySeederTest {
           stateFile,
           temp.resolve("new"),
           DirectorySeeder.NewCluster.random(NOW)
-              .replacing(new ReplacedData(List.of(), 0, lockouts, LaterAccounts.NONE)));
+              .replacing(new ReplacedData(List.of(), 0, lockouts, LaterAccounts.NONE, List.of())));
 
       Path restored = temp.resolve("new/holdfast.db");
       assertNotEquals(

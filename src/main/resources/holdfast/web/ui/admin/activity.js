@@ -33,6 +33,8 @@ const MESSAGES = {
   remove_files: ({ detail }) => `deleted ${detail} ${detail === '1' ? 'file' : 'files'}`,
   set_retention: ({ detail }) => (detail === '0' ? 'turned retention off' : `set retention to ${detail} days`),
   expire_messages: ({ detail }) => `deleted old messages through retention: ${detail} within a day`,
+  hold_room: ({ room }) => `put ${room ?? 'a private room'} on hold`,
+  lift_hold: ({ room }) => `lifted the hold of ${room ?? 'a private room'}`,
   stop_writes: () => 'stopped all writes',
   resume_writes: () => 'allowed writes again',
   require_sso: () => 'required single sign-on',

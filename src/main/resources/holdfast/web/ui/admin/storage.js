@@ -62,11 +62,16 @@ function DeleteAll({ filter, onDone }) {
   if (isBusy) return html`<p class="hint" role="status">Deleting ${total(first)}…</p>`;
   const removePages = async () => {
     let page = first;
+    const held = [];
     while (page?.files.length > 0) {
-      if (!(await change('REMOVE_FILES', { files: page.files.map(({ file }) => file) }))) return;
+      held.push(...page.files.filter(one => one.on_hold));
+      const files = page.files.filter(one => !one.on_hold).map(({ file }) => file);
+      if (files.length > 0 && !(await change('REMOVE_FILES', { files }))) return;
       page = page.next && (await client.request('STORED_FILES', { ...filter, before: page.next }));
     }
-    toast(`Deleted ${total(first)}.`);
+    const bytes = held.reduce((left, one) => left - one.bytes, first.bytes);
+    const kept = held.length > 0 ? `, and kept ${count(held.length, 'file')} in rooms on hold` : '';
+    toast(`Deleted ${total({ count: first.count - held.length, bytes })}${kept}.`);
   };
   const run = () => {
     setBusy(true);
