@@ -898,8 +898,8 @@ public sealed interface OkPayload {
       this(room, topic, isPrivate, members, member, invited, options, 0, false, 0, false, 0);
     }
 
-    /// Returns the room's title, restrictions and topic as one string, for clients that can
-    /// show only one description per room.
+    /// Returns the room's title, restrictions and topic as one string, for clients that can show
+    /// only one description per room.
     public String description() {
       Optional<String> state =
           options.posting.map(
@@ -908,7 +908,8 @@ public sealed interface OkPayload {
       Optional<String> kept =
           onHold
               ? Optional.of("[on hold]")
-              : Optional.of("[messages are deleted after " + retentionDays + " days]").filter(_ -> retentionDays > 0);
+              : Optional.of("[messages are deleted after " + retentionDays + " days]")
+                  .filter(_ -> retentionDays > 0);
       return Stream.of(
               options.title,
               state,

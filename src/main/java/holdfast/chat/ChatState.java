@@ -475,6 +475,10 @@ public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
   /// Replaces the message with a tombstone, without text, files and reactions.
   void deleteMessage(long message);
 
+  /// Stores the reason that `account` gave for a deletion, until the newest of the deleted
+  /// messages, `message`, expires or is purged. Requires command version 6.
+  void addDeletionReason(long message, long account, String reason);
+
   /// Deletes the row and the reactions of a message that no account can read any more.
   void purgeMessage(long message);
 

@@ -187,10 +187,15 @@ final class MessageRules {
     if (messages.isEmpty()) {
       return;
     }
+    // Message changes are never deleted, so they hold the reason only before command version 6.
+    String permanentReason = state.commandVersion() < Command.VERSION_1_6 ? reason : "";
+    if (!reason.equals(permanentReason)) {
+      state.addDeletionReason(messages.getLast().id(), actor, reason);
+    }
     for (int i = 0; i < messages.size(); i++) {
       int part = change.events().size() + i;
       state.addChange(
-          changeOf(change.id(), part, kind, messages.get(i), actor, i == 0 ? reason : ""));
+          changeOf(change.id(), part, kind, messages.get(i), actor, i == 0 ? permanentReason : ""));
     }
     change.emit(part ->
         new ChatEvent.MessagesDeleted(

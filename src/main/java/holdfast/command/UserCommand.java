@@ -1,6 +1,5 @@
 package holdfast.command;
 
-import java.util.LongSummaryStatistics;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
@@ -33,6 +32,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -618,10 +618,14 @@ final class UserCommand extends ConfiguredCommand {
   }
 
   /// Deletes `files`, except for those in rooms on hold, whose sizes it adds to `held`.
-  private static void remove(OperatorClient client, List<OkPayload.StoredFileInfo> files, LongSummaryStatistics held)
+  private static void remove(
+      OperatorClient client, List<OkPayload.StoredFileInfo> files, LongSummaryStatistics held)
       throws Exception {
-    files.stream().filter(OkPayload.StoredFileInfo::onHold).forEach(file -> held.accept(file.bytes()));
-    List<String> ids = files.stream().filter(file -> !file.onHold()).map(OkPayload.StoredFileInfo::file).toList();
+    files.stream()
+        .filter(OkPayload.StoredFileInfo::onHold)
+        .forEach(file -> held.accept(file.bytes()));
+    List<String> ids =
+        files.stream().filter(file -> !file.onHold()).map(OkPayload.StoredFileInfo::file).toList();
     if (!ids.isEmpty()) {
       client.ask(new UserAdmin.RemoveFiles(header(), ids), OkPayload.Written.class);
     }

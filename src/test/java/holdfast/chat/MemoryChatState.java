@@ -106,6 +106,7 @@ public final class MemoryChatState implements ChatState {
   private final Map<Long, Optional<Room.Keeper>> keepers = new HashMap<>();
   private final Map<Long, Boolean> guestsOnly = new HashMap<>();
   private final Map<Long, Boolean> onHold = new HashMap<>();
+  private final Map<Long, String> deletionReasons = new HashMap<>();
   private Timelines timelines = Timelines.FIRST;
   private DedupFreeze freeze = DedupFreeze.NONE;
   private int commandVersion = 1;
@@ -197,6 +198,7 @@ public final class MemoryChatState implements ChatState {
     copy.keepers.putAll(keepers);
     copy.guestsOnly.putAll(guestsOnly);
     copy.onHold.putAll(onHold);
+    copy.deletionReasons.putAll(deletionReasons);
     copy.timelines = timelines;
     copy.freeze = freeze;
     copy.commandVersion = commandVersion;
@@ -245,6 +247,7 @@ public final class MemoryChatState implements ChatState {
         keepers,
         guestsOnly,
         onHold,
+        deletionReasons,
         timelines,
         freeze,
         commandVersion);
@@ -984,6 +987,11 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
+  public void addDeletionReason(long message, long account, String reason) {
+    insert(deletionReasons, message, reason);
+  }
+
+  @Override
   public void purgeMessage(long message) {
     Message old = existing(messageById, message);
     checkNotOnHold(old.conversation());
@@ -991,6 +999,9 @@ public final class MemoryChatState implements ChatState {
     messages.remove(at);
     journal.recordUndo(() -> messages.add(at, old));
     remove(messageById, message);
+    if (deletionReasons.containsKey(message)) {
+      remove(deletionReasons, message);
+    }
     if (reactions.containsKey(message)) {
       remove(reactions, message);
     }

@@ -1,6 +1,7 @@
 package holdfast.simulation;
 
 import holdfast.chat.ChatMachine.ApplyResult;
+import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
 import holdfast.replication.log.LogEntry;

@@ -138,9 +138,8 @@ final class FileRequests {
     Optional<ConversationId> place =
         reads.run(view -> view.messages().withId(held.message())).map(Message::conversation);
     Optional<ConversationId> readable =
-        place
-            .filter(conversation ->
-                by == UserRequests.OPERATOR || reads.isParticipant(by, conversation));
+        place.filter(
+            conversation -> by == UserRequests.OPERATOR || reads.isParticipant(by, conversation));
     long viewer = by == UserRequests.OPERATOR ? held.account() : by;
     return new OkPayload.StoredFileInfo(
         held.file().content().id(),
@@ -152,6 +151,6 @@ final class FileRequests {
             conversation.isRoom()
                 ? names.roomName(conversation.roomId())
                 : "@" + names.accountName(conversation.other(viewer))),
- place.filter(one -> reads.run(view -> view.rows().isOnHold(one))).isPresent());
+        place.filter(one -> reads.run(view -> view.rows().isOnHold(one))).isPresent());
   }
 }

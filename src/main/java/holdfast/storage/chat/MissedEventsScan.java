@@ -11,6 +11,7 @@ import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.Timelines;
 import holdfast.storage.index.ExpiredRows;
 import holdfast.storage.index.IndexRows;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -209,7 +210,7 @@ public final class MissedEventsScan {
                   command.stream().map(MessageChange::message).toList(),
                   first.account(),
                   first.kind() == MessageChange.Kind.HIDDEN,
-                  first.detail()));
+                  reasonOf(command)));
       case FILES_REMOVED ->
           Optional.of(
               new ChatEvent.FilesRemoved(
@@ -230,6 +231,17 @@ public final class MissedEventsScan {
                   first.detail(),
                   first.kind() == MessageChange.Kind.UNREACTED));
     };
+  }
+
+  /// Returns the reason that was given for a deletion, or an empty string.
+  private String reasonOf(List<MessageChange> deletion) {
+    MessageChange first = deletion.getFirst();
+    return first.kind() == MessageChange.Kind.DELETED && Schema.isAtLeast(main, Schema.VERSION_1_6)
+        ? main.query("SELECT reason FROM deletion_reason WHERE message = ?")
+            .with(deletion.getLast().message())
+            .first(row -> row.getString(1))
+            .orElse("")
+        : first.detail();
   }
 
   /// Reads the last event of each conversation in which messages have expired.

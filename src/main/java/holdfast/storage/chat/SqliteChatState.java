@@ -1375,6 +1375,14 @@ public final class SqliteChatState implements ChatState {
     Tables.deleteRows(main, Role.OF_MESSAGE, message);
   }
 
+  @Override
+  public void addDeletionReason(long message, long account, String reason) {
+    main.query("INSERT INTO deletion_reason(message, account, reason) VALUES (?, ?, ?)")
+        .with(message, account)
+        .set(3, reason)
+        .update();
+  }
+
   /// Deletes the message's row. The caller must also append a `message_change` row of the kind
   /// DELETED.
   @Override

@@ -277,6 +277,19 @@ final class SchemaSteps {
             SELECT 1 FROM room_member m CROSS JOIN account a ON a.id = m.account
             WHERE m.room = room.id AND m.role = 2 AND a.disabled > 0 AND a.password_hash <> '');
           CREATE INDEX deleted_message ON message_change(low, high, seq) WHERE kind = 1;
+          -- message: the newest one of the deletion. Existing reasons move here from message_change,
+          -- unless that message has expired, or has been purged (account 0).
+          CREATE TABLE deletion_reason(message INTEGER PRIMARY KEY, account INTEGER NOT NULL,
+            reason TEXT NOT NULL) STRICT;
+          INSERT OR IGNORE INTO deletion_reason SELECT l.message, f.account, f.emoji
+            FROM message_change f CROSS JOIN message_change l ON l.id = f.id
+              AND l.part = (SELECT max(part) FROM message_change WHERE id = f.id)
+            WHERE f.kind = 1 AND f.emoji <> ''
+              AND NOT EXISTS (SELECT 1 FROM expired_prefix
+                WHERE low = l.low AND high = l.high AND seq >= l.seq)
+              AND NOT EXISTS (SELECT 1 FROM message_change
+                WHERE kind = 1 AND low = l.low AND high = l.high AND seq = l.seq AND account = 0);
+          UPDATE message_change SET emoji = '' WHERE kind = 1 AND emoji <> '';
           """);
 
   private static final String SEARCH_1 =

@@ -114,6 +114,8 @@ public final class Tables {
         low high seq message:kept id part
       former_name | MUTABLE | 6 | ChatLimits.ALIASES_MAX per account or room
         id part account:kept room:kept name retired
+      deletion_reason | MUTABLE | 6 | grows with deletions that have a reason, until their messages go
+        message:of_message account:kept reason
       timeline | MUTABLE | 1 | EntryId.TIMELINE_NUMBER_MAX
         timeline first_id
       state | MUTABLE | 1 | one row
