@@ -73,6 +73,7 @@ final class CommandDeclarationsTest {
             Command.Save.class,
             Command.Pin.class,
             Command.SetRoom.class,
+            Command.SetHold.class,
             Command.SetTopic.class,
             Command.SetPrivate.class,
             Command.SetRole.class,

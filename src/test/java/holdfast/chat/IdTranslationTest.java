@@ -70,7 +70,6 @@ final class IdTranslationTest {
         new Command.EndAccountSession(9, OPERATOR, 2L + more, 5),
         new Command.GiveRoom(9, OPERATOR, 3L + more, 2L + more),
         new Command.RemoveRoom(9, OPERATOR, 3L + more),
-        new Command.SetHold(9, OPERATOR, 3L + more, false),
         new Command.RemoveAccount(9, OPERATOR, 2L + more, List.of(3L + more), true),
         new Command.EraseAccount(9, OPERATOR, 2L + more, List.of(3L + more), true),
         new Command.RemoveMessages(
@@ -156,6 +155,13 @@ final class IdTranslationTest {
     assertEquals(
         Optional.of(new Command.SetSsoExempt(9, OPERATOR, 102, true)),
         translated(new Command.SetSsoExempt(9, OPERATOR, 2, true), id -> Optional.of(id + 100)));
+  }
+
+  @Test
+  void aHoldIsReplayedForTheSameRoom() {
+    assertEquals(
+        Optional.of(new Command.SetHold(9, OPERATOR, 103, false)),
+        translated(new Command.SetHold(9, OPERATOR, 3, false), id -> Optional.of(id + 100)));
   }
 
   @Test
