@@ -59,7 +59,10 @@ export async function countMessages(room) {
 /** Resolves to the rooms with messages that the user owns and is alone in, or was the last to leave. */
 async function solitaryRooms() {
   const found = [];
-  for (const { room, member, members, invited, private: isPrivate, on_hold: isOnHold } of await loadRooms(null, Infinity)) {
+  for (const { room, member, members, invited, private: isPrivate, on_hold: isOnHold } of await loadRooms(
+    null,
+    Infinity,
+  )) {
     if (isOnHold) continue;
     // An empty private room is listed only to its last member.
     if (isPrivate && members === 0 && !invited) found.push({ room, messages: null });
