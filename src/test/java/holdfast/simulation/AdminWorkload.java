@@ -72,7 +72,8 @@ final class AdminWorkload {
   }
 
   /// @param isMigrated whether the client's server has applied the migration to schema version 3
-  Draft next(long self, boolean isMigrated) {
+  /// @param hasAddresses whether it has command version 6, which a claim with an address needs
+  Draft next(long self, boolean isMigrated, boolean hasAddresses) {
     drafts++;
     long other = knownIds.anyAccount(random).orElse(self);
     return switch (random.nextInt(6)) {
@@ -81,7 +82,7 @@ final class AdminWorkload {
       default ->
           importing
               .map(conversation -> continueImport(self, other, conversation, isMigrated))
-              .orElseGet(() -> beginImport(self, other));
+              .orElseGet(() -> beginImport(self, other, hasAddresses));
     };
   }
 
@@ -154,7 +155,7 @@ final class AdminWorkload {
             });
   }
 
-  private Draft beginImport(long self, long other) {
+  private Draft beginImport(long self, long other, boolean hasAddresses) {
     long next = (long) client << Integer.SIZE | drafts;
     String name = newName();
     ConversationId direct = ConversationId.direct(self, other);
@@ -173,7 +174,7 @@ final class AdminWorkload {
                       key,
                       other,
                       Account.claimHash(name),
-                      Optional.of("a" + other).filter(_ -> next % 2 == 0));
+                      Optional.of("a" + other).filter(_ -> hasAddresses && next % 2 == 0));
               case 2 -> new Command.ImportDirect(time, key, SOURCE, next, direct);
               default ->
                   new Command.ImportRoom(

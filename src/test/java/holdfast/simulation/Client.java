@@ -416,7 +416,7 @@ final class Client {
       AdminWorkload.Draft draft =
           made % 60 == 29 && hasVersion(Command.VERSION_1_6)
               ? admin.handOver(self)
-              : admin.next(self, hasVersion(Command.VERSION_1_2));
+              : admin.next(self, hasVersion(Command.VERSION_1_2), hasVersion(Command.VERSION_1_6));
       return request(
           draft.account(),
           draft.username(),
