@@ -83,6 +83,7 @@ final class WebPageOutcomesIT {
       aJoinCausesNoRequest();
       onlyARealInvitationIsReportedAndCounted();
       aRestoredRoomIsStillReadOnly();
+      thePanelNamesTheAgeOrTheHold(servers);
       aGroupWithAnInvitationIsNotReused();
       whatAppearsIsInView();
       linksAreCreatedOnceAndOnlyIfTheyWork();
@@ -187,6 +188,18 @@ final class WebPageOutcomesIT {
     page.getByLabel("The history stays visible").uncheck();
     awaitPosting("moderators");
     bob.error("FORBIDDEN", "SEND", "{'to':'#town','text':'may I?'}");
+  }
+
+  private void thePanelNamesTheAgeOrTheHold(ServerProcesses servers) throws Exception {
+    Commands.ok(servers, "retention", "365", "--yes");
+    page.reload();
+    assertThat(page.getByText("deleted after 365 days")).isVisible();
+    Commands.ok(servers, "room", "hold", "#town");
+    page.reload();
+    assertThat(page.getByText("This room is on hold")).isVisible();
+    screenshot("hold");
+    Commands.ok(servers, "room", "hold", "#town", "--remove");
+    Commands.ok(servers, "retention", "off");
   }
 
   private void aGroupWithAnInvitationIsNotReused() throws IOException {

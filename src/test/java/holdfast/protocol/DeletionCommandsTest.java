@@ -97,6 +97,23 @@ final class DeletionCommandsTest {
     }
   }
 
+  @Test
+  void aHoldKeepsAnErasedAccountsMessagesAndRoomUntilItIsLifted() throws Exception {
+    try (RawClient owner = servers.as(servers.register("hold-ann"), 1);
+        RawClient reader = servers.as(servers.newUser("reader"), 1)) {
+      create(owner, "#hold-own", false);
+      run(0, "room", "hold", "#hold-own");
+      String report = run(0, "user", "delete", "hold-ann", "--messages", "--rooms", "--yes");
+      assertTrue(report.contains("1 message stayed"), report);
+      reader.ok("JOIN_ROOM", "{'room':'#hold-own'}");
+      assertEquals(List.of("secret"), texts(reader, "#hold-own"));
+
+      run(0, "room", "hold", "#hold-own", "--remove");
+      run(0, "user", "delete", "hold-ann", "--messages", "--yes");
+      assertEquals(List.of(), texts(reader, "#hold-own"));
+    }
+  }
+
   private static List<String> texts(RawClient reader, String conversation) throws IOException {
     return reader
         .ok("HISTORY", "{'conversation':'%s','limit':200}".formatted(conversation))

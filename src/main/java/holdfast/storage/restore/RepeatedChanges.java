@@ -28,10 +28,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Repeats in a restored database what has happened since the backup: bot marks,
-/// hand-overs, external accounts, lockouts, erasures and holds. It uses the state machine's rules, but no
-/// log entries, because users can sign in before the new cluster has a primary. A change that the
-/// rules reject in the older state is skipped.
+/// Repeats in a restored database what has happened since the backup: bot marks, hand-overs,
+/// external accounts, lockouts, erasures and holds. It uses the state machine's rules, but no log
+/// entries, because users can sign in before the new cluster has a primary. A change that the rules
+/// reject in the older state is skipped.
 final class RepeatedChanges {
   private static final int INDEX_WEIGHT_MAX = 65_536;
 
@@ -60,7 +60,9 @@ final class RepeatedChanges {
 
   /// Changes the database in one transaction, and migrates it if a change needs that.
   static void apply(Sqlite sqlite, ReplacedData replaced) {
-    if (!replaced.disabled().isEmpty() || !replaced.later().accounts().isEmpty() || !replaced.holds().isEmpty()) {
+    if (!replaced.disabled().isEmpty()
+        || !replaced.later().accounts().isEmpty()
+        || !replaced.holds().isEmpty()) {
       RepeatedChanges changes = new RepeatedChanges(sqlite, replaced.later());
       sqlite.inTransaction(() -> changes.repeat(replaced.disabled(), replaced.holds()));
     }
@@ -87,7 +89,8 @@ final class RepeatedChanges {
       ChatMachine.disableOffline(chat, ++id, one.account(), one.time());
     }
     erased.forEach(this::erase);
-    // Holds come last: an erasure that was completed came before the hold of any room that it changed.
+    // Holds come last: an erasure that was completed came before the hold of any room that it
+    // changed.
     holds.forEach(room -> write(new Command.SetHold(time, OPERATOR, room, /* remove= */ false)));
     deleteEvents();
   }

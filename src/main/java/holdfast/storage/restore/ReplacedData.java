@@ -17,7 +17,11 @@ import java.util.Optional;
 /// @param disabled the accounts that the new cluster starts with as disabled
 /// @param holds the rooms that it starts with on hold, besides those of the backup
 public record ReplacedData(
-    List<String> clusters, long term, List<AccessChanges.Lockout> disabled, LaterAccounts later, List<Long> holds) {
+    List<String> clusters,
+    long term,
+    List<AccessChanges.Lockout> disabled,
+    LaterAccounts later,
+    List<Long> holds) {
   public static final ReplacedData NONE =
       new ReplacedData(List.of(), 0, List.of(), LaterAccounts.NONE, List.of());
 
@@ -41,7 +45,8 @@ public record ReplacedData(
             clusters.addAll(summary.replaces().ids());
           });
     }
-    return new ReplacedData(clusters, term, changes.lockouts(), changes.later(), List.copyOf(changes.holds().keySet()));
+    return new ReplacedData(
+        clusters, term, changes.lockouts(), changes.later(), List.copyOf(changes.holds().keySet()));
   }
 
   private static Optional<LogFiles> logOf(Path directory) {
