@@ -381,9 +381,15 @@ final class WebPageButtonsIT {
     RequestOptions body = RequestOptions.create().setData("backup done");
     assertEquals("ok", bob.page().request().post(address, body).text());
     assertThat(message(bob, "backup done")).containsText("cron[bot]");
+    click("Replace the webhook cron[bot]");
+    assertThat(alice.textbox("Address of the webhook")).not().hasValue(address);
+    assertEquals(404, bob.page().request().post(address, body).status());
+    String replaced = alice.textbox("Address of the webhook").inputValue();
+    assertEquals("ok", bob.page().request().post(replaced, body).text());
+    assertThat(button("^End the webhook")).hasCount(1);
     click("End the webhook cron[bot]");
     assertThat(button("^End the webhook")).hasCount(0);
-    assertEquals(404, bob.page().request().post(address, body).status());
+    assertEquals(404, bob.page().request().post(replaced, body).status());
   }
 
   private void inviteAndRemove() {

@@ -59,6 +59,13 @@ final class WebPageHandOverIT {
       anna.button("Enable the account").waitFor();
       link(page, "Activity").tap();
       page.getByText("anna handed #alerts over to anna").waitFor();
+
+      page.navigate(WebPageIT.address(servers, 1));
+      anna.button("Settings of anna").tap();
+      anna.button("Delete the account").tap();
+      page.getByText("ci[bot] in #alerts stops for good").waitFor();
+      page.screenshot(
+          new Page.ScreenshotOptions().setPath(Path.of("target", "screens", "own-deletion.png")));
       assertEquals(List.of(), browsers.problems());
       servers.passed();
     }

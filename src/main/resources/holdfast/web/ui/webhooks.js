@@ -35,21 +35,17 @@ async function reachableOrigin() {
 export function Webhooks({ room }) {
   const [found, , reload] = useRequest('WEBHOOKS', { room });
   const [created, setCreated] = useState(null);
-  const add = async name => {
+  // A replaced webhook ends only once the new one exists. The new URL is shown even if that fails.
+  const add = async (name, replaced) => {
     const secret = newSecret();
     await client.request('CREATE_WEBHOOK', { room, secret, name }, { write: true });
+    if (replaced) await attempt(client.request('END_WEBHOOK', { room, webhook: replaced }, { write: true }));
     const { origin, isUnverified } = await reachableOrigin();
     setCreated({ address: `${origin}/hooks/${secret}`, isUnverified });
     reload();
   };
   const create = useSubmit(form => attempt(add(String(new FormData(form).get('name')).trim())));
-  // The old URL ends last, so a failure leaves one that works.
-  const replace = (webhook, sender) =>
-    attempt(
-      add(sender.replace(/\[bot\]$/, ''))
-        .then(() => client.request('END_WEBHOOK', { room, webhook }, { write: true }))
-        .then(reload),
-    );
+  const replace = (webhook, sender) => attempt(add(sender.replace(/\[bot\]$/, ''), webhook));
   const end = webhook =>
     attempt(
       client.request('END_WEBHOOK', { room, webhook }, { write: true }).then(() => {
