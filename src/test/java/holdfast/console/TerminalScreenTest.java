@@ -389,7 +389,10 @@ class TerminalScreenTest {
       if (request instanceof ClientRequest.Unreached) {
         peer.ok(
             request,
-            new OkPayload.Unreached(List.of(new OkPayload.UnreachedAccount("dave", "not_member"))));
+            new OkPayload.Unreached(
+                List.of(
+                    new OkPayload.UnreachedAccount("dave", "not_member"),
+                    new OkPayload.UnreachedAccount("ruta", "pending"))));
       }
       return request instanceof ClientRequest.Unreached;
     });
@@ -397,6 +400,7 @@ class TerminalScreenTest {
     shown.await("-- #team --");
     type("please come, @dave\r");
     shown.await("dave is not in #team");
+    shown.await("ruta has not signed in yet");
   }
 
   @Test

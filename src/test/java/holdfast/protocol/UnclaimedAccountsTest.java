@@ -60,7 +60,8 @@ final class UnclaimedAccountsTest {
   @Test
   void accountIsPendingForItsColleaguesUntilItsUserSignsIn() throws Exception {
     String code = "c".repeat(32);
-    try (TestServers servers = TestServers.start(tempDir, 1);
+    int ircPort = FreePorts.take(1).getFirst();
+    try (TestServers servers = TestServers.start(tempDir, 1, "irc.port=" + ircPort);
         RawClient operator = servers.operator(1);
         RawClient visitor = servers.client(1);
         RawClient bob = servers.as(servers.newUser("bob"), 1)) {
@@ -70,6 +71,11 @@ final class UnclaimedAccountsTest {
       assertTrue(visitor.ok("EXISTS", "{'username':'ruta'}").path("unclaimed").asBoolean());
       JsonNode taken = visitor.error("USERNAME_TAKEN", "REGISTER", TestServers.credentials("ruta"));
       Facts.assertMentions(taken.path("message").asString(), "ruta", "link");
+      try (IrcSocket irc = IrcSocket.signIn(ircPort, servers.newUser("carol").name(), "batch")) {
+        irc.all();
+        irc.send("PRIVMSG ruta :hello");
+        Facts.assertMentions(irc.all().toString(), " 301 ", "not signed in");
+      }
 
       for (String name : List.of("ruta", "hired")) {
         String user = "{'pattern':'%s'}".formatted(name);
