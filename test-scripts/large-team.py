@@ -5,11 +5,13 @@ The usual team has 200 members, who share one room with 10,000 messages. The mea
 50 small rooms and 20 direct conversations. Each team has one server, and the two take turns.
 
 Exits with 1 if a click, a key or an incoming message costs the large team more than 1.5 times as much,
-or more than 100 ms. Needs chromium and a quiet machine, and takes about four minutes.
+or more than 100 ms. So it does if adding everyone to a room takes over a second, or delays a SEND by
+over 100 ms. Needs chromium and a quiet machine, and takes about four minutes.
 """
 
 import argparse
 import json
+import math
 import os
 import select
 import statistics
@@ -27,6 +29,7 @@ from local_cluster import TIMEOUT_SECONDS, Cluster, Connection, open_lines
 
 RATIO_MAX = 1.5
 COST_MS_MAX = 100
+ADDITION_MS_MAX = 1000
 SAMPLES = 7
 SLOW_SAMPLES = 3
 QUICK_SAMPLES = 100
@@ -121,8 +124,8 @@ class Table:
         rounds = [[sample(subject, n) for subject in subjects] for n in range(samples + 1)]
         self.row(name, *map(statistics.median, zip(*rounds[1:], strict=True)), has_target)
 
-    def row(self, name, usual, large, has_target=False):
-        is_missed = has_target and large > min(RATIO_MAX * usual, COST_MS_MAX)
+    def row(self, name, usual, large, has_target=False, limit=math.inf):
+        is_missed = large > (min(RATIO_MAX * usual, COST_MS_MAX) if has_target else limit)
         self.has_missed |= is_missed
         verdict = "  over the target" if is_missed else ""
         print(f"  {name:<50}{usual:>10.1f}{large:>11.1f}{large / usual:>7.2f}{verdict}", flush=True)
@@ -457,6 +460,42 @@ def measure_requests(table, teams):
     )
 
 
+def addition_times(team):
+    """Returns the time of adding everyone to a room, and the longest SEND of another user meanwhile."""
+    team.cluster.run("user", "admin", "ann")
+    with ExitStack() as stack:
+        ann = stack.enter_context(closing(Connection(team.cluster.port)))
+        ann.ask("LOGIN", {"username": "ann", "password": PASSWORD})
+        ann.ask("CREATE_ROOM", {"room": "#everyone"})
+        ann.ask("SEND", {"to": "#everyone", "text": "welcome"})
+        bob = stack.enter_context(closing(team.connect("bob")[0]))
+
+        def add_everyone():
+            while ann.ask("ADD_ACCOUNTS", {"room": "#everyone", "everyone": True})["more"]:
+                pass
+
+        def send():
+            bob.ask("SEND", {"to": "@bob", "text": "hi"})
+
+        send()
+        addition = stack.enter_context(ThreadPoolExecutor()).submit(elapsed_ms, add_everyone)
+        longest = elapsed_ms(send)
+        while not addition.done():
+            longest = max(longest, elapsed_ms(send))
+        if ann.ask("ROOMS", {"pattern": "#everyone"})["rooms"][0]["members"] != len(team.members) + 2:
+            sys.exit("not everyone was added")
+        ann.ask("DELETE_ROOM", {"room": "#everyone"})
+    team.cluster.run("user", "admin", "ann", "--remove")
+    return addition.result(), longest
+
+
+def measure_addition(table, teams):
+    table.heading("adding everyone to a room, ms of one run")
+    times, longest = zip(*map(addition_times, teams), strict=True)
+    table.row("all requests", *times, limit=ADDITION_MS_MAX)
+    table.row("  the longest SEND meanwhile", *longest, limit=COST_MS_MAX)
+
+
 def command_times(team, words):
     """Returns the time of a command, and the longest response time of a user who writes meanwhile."""
     with closing(team.connect("bob")[0]) as bob, ThreadPoolExecutor() as executor:
@@ -487,6 +526,7 @@ PARTS = {
     "web": measure_web_client,
     "terminal": measure_terminal_clients,
     "requests": measure_requests,
+    "addition": measure_addition,
     "commands": measure_commands,
 }
 

@@ -663,15 +663,35 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Sets a room's title, who may post in it (members, moderators or nobody), or both.
-  record SetRoom(
-      RequestHeader header, String room, Optional<String> title, Optional<String> posting)
+  /// Adds accounts to a room that the caller owns, without an invitation.
+  record AddMembers(RequestHeader header, String room, List<String> usernames)
       implements RoomWrite {
+    public AddMembers {
+      room = Rules.room("room", room);
+      usernames = Rules.group(usernames);
+    }
+  }
+
+  /// Sets a room's title, who may post in it (members, moderators or nobody), and whether `@all` is
+  /// reserved for moderators. An absent value is left unchanged.
+  record SetRoom(
+      RequestHeader header,
+      String room,
+      Optional<String> title,
+      Optional<String> posting,
+      @Since(Command.VERSION_1_6) Optional<Boolean> reserveAll)
+      implements RoomWrite {
+    /// Creates a request without `reserveAll`.
+    public SetRoom(
+        RequestHeader header, String room, Optional<String> title, Optional<String> posting) {
+      this(header, room, title, posting, Optional.empty());
+    }
+
     public SetRoom {
       room = Rules.room("room", room);
-      if (title.isEmpty() && posting.isEmpty()) {
+      if (title.isEmpty() && posting.isEmpty() && reserveAll.isEmpty()) {
         throw new InvalidRequestException(
-            "`title` and `posting` are both missing; give at least one of them");
+            "`title`, `posting` and `reserve_all` are all missing; give at least one of them");
       }
       title = title.map(Rules::title);
       posting.ifPresent(Rules::posting);

@@ -381,8 +381,19 @@ public sealed interface OkPayload {
       RoomAccounts members,
       long messages,
       Optional<Long> lastMessage,
+      @JsonInclude(NON_DEFAULT) @JsonProperty("default") boolean isDefault,
       @JsonInclude(NON_DEFAULT) long deletedMessages,
       @JsonInclude(NON_DEFAULT) boolean onHold) {}
+
+  /// The response to ADD_ACCOUNTS.
+  ///
+  /// @param skipped those who cannot be added; with `everyone`, listed once `more` is false
+  /// @param more whether a further request with `everyone` would add others
+  record AddedAccounts(long added, List<SkippedAccount> skipped, boolean more, String index)
+      implements OkPayload {}
+
+  /// An account that cannot be added to a room. `reason` is an `Additions.Obstacle`.
+  record SkippedAccount(String username, String reason) {}
 
   /// The owners or the members of a room.
   ///
@@ -871,6 +882,8 @@ public sealed interface OkPayload {
   ///
   /// @param external how many of the members are external, and not disabled
   /// @param wasReadOnly whether the room is archived, and was read-only before that
+  /// @param allDenied whether the caller's `@all` notifies nobody; only for a member who asks for
+  ///   this room by name
   /// @param deletedMessages the number of tombstones; only for an owner who asks for this room by
   ///   name
   /// @param retentionDays the age at which its messages are deleted, or 0 if they are kept
@@ -884,6 +897,8 @@ public sealed interface OkPayload {
       @JsonUnwrapped RoomOptionsInfo options,
       @JsonInclude(NON_DEFAULT) long external,
       @JsonInclude(NON_DEFAULT) boolean wasReadOnly,
+      @JsonInclude(NON_DEFAULT) boolean reserveAll,
+      @JsonInclude(NON_DEFAULT) boolean allDenied,
       @JsonInclude(NON_DEFAULT) long deletedMessages,
       @JsonInclude(NON_DEFAULT) boolean onHold,
       @JsonInclude(NON_DEFAULT) long retentionDays) {
@@ -895,7 +910,9 @@ public sealed interface OkPayload {
         boolean member,
         boolean invited,
         RoomOptionsInfo options) {
-      this(room, topic, isPrivate, members, member, invited, options, 0, false, 0, false, 0);
+      this(
+          room, topic, isPrivate, members, member, invited, options, 0, false, false, false, 0,
+          false, 0);
     }
 
     /// Returns the room's title, restrictions and topic as one string, for clients that can show

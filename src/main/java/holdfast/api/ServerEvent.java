@@ -155,7 +155,9 @@ public sealed interface ServerEvent {
   ///   guest, its name is now available again
   /// @param guest whether the account `by` is a guest
   /// @param deleted whether the member left or was kicked because the room was deleted
-  /// @param external whether the account that joined is external
+  /// @param external whether the account that joined, or any that was added, is external
+  /// @param added how many accounts were added by someone else: 1 for `joined`, and more for
+  ///   `added`
   /// @param reason the reason given for leaving or for a kick
   record Room(
       String room,
@@ -172,6 +174,7 @@ public sealed interface ServerEvent {
       @JsonInclude(NON_DEFAULT) boolean guest,
       @JsonInclude(NON_DEFAULT) boolean deleted,
       @JsonInclude(NON_DEFAULT) boolean external,
+      @JsonInclude(NON_DEFAULT) int added,
       Optional<String> reason,
       Optional<Long> time,
       String cursor)

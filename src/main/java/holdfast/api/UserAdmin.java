@@ -98,8 +98,8 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Creates an account with a one-time password, as in [ResetPassword]. It joins `#general`. A
-  /// `bot` joins no room, and its password is permanent.
+  /// Creates an account with a one-time password, as in [ResetPassword]. It joins the default
+  /// rooms. A `bot` joins no room, and its password is permanent.
   record CreateAccount(
       RequestHeader header,
       String username,
@@ -221,6 +221,35 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     public GiveRoom {
       room = Rules.room("room", room);
       username = Rules.account("username", username);
+    }
+  }
+
+  /// Adds accounts to a room without an invitation: `usernames`, or with `everyone` the next ones
+  /// who are missing. It skips those who cannot be added.
+  record AddAccounts(
+      RequestHeader header,
+      String room,
+      @JsonInclude(NON_EMPTY) List<String> usernames,
+      @JsonInclude(NON_DEFAULT) boolean everyone)
+      implements Change, Delegated {
+    /// The most accounts that one request adds. Other writes wait while it is applied.
+    public static final int ACCOUNTS_MAX = 200;
+
+    public AddAccounts {
+      room = Rules.room("room", room);
+      if (usernames.isEmpty() != everyone || usernames.size() > ACCOUNTS_MAX) {
+        throw new InvalidRequestException(
+            "give either `everyone`, or 1 to " + ACCOUNTS_MAX + " names in `usernames`");
+      }
+      usernames = usernames.stream().map(name -> Rules.account("usernames", name)).toList();
+    }
+  }
+
+  /// Makes new accounts join a public room, or ends that with `remove`.
+  record SetDefaultRoom(RequestHeader header, String room, @JsonInclude(NON_DEFAULT) boolean remove)
+      implements Change, Delegated {
+    public SetDefaultRoom {
+      room = Rules.room("room", room);
     }
   }
 

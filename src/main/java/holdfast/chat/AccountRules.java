@@ -273,7 +273,7 @@ final class AccountRules {
     }
     register.inviteCode().ifPresent(code -> invites.onRegistered(change, account, code));
     if (register.general()) {
-      rooms.enterGeneral(change, account, isFirst);
+      rooms.enterDefaultRooms(change, account, isFirst);
     }
     return change.done();
   }
@@ -306,7 +306,7 @@ final class AccountRules {
       state.putProfile(
           new Profile(change.id(), register.name(), register.folded(), "", 0, changes));
     }
-    rooms.enterGeneral(change, change.id(), isFirst);
+    rooms.enterDefaultRooms(change, change.id(), isFirst);
     return change.done();
   }
 
@@ -361,7 +361,7 @@ final class AccountRules {
     }
     bots.onCreated(change, create);
     if (!create.bot() && state.commandVersion() >= Command.VERSION_1_3) {
-      rooms.enterGeneral(change, change.id(), false);
+      rooms.enterDefaultRooms(change, change.id(), false);
     }
     return change.done();
   }
@@ -380,7 +380,7 @@ final class AccountRules {
     }
     addWithOneTimePassword(change, create.username(), create.passwordHash());
     state.setAdministrator(change.id(), true);
-    rooms.enterGeneral(change, change.id(), true);
+    rooms.enterDefaultRooms(change, change.id(), true);
     return change.done();
   }
 

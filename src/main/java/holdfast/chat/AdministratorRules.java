@@ -6,6 +6,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
+import java.util.List;
 import java.util.Optional;
 
 /// The rules for administrators, and the audit log that records the actions of administrators and
@@ -200,6 +201,7 @@ final class AdministratorRules {
       case Command.RemoveAccount c -> naming(policy, "successor", c.successor());
       case Command.CreateAdministrator c ->
           policy.withAccount(state.accountNamed(c.username()).orElseThrow().id());
+      case Command.AddAccounts _ -> withAdded(policy, change);
       case Command.DeleteRoom _, Command.RemoveRoom _ -> deletionOf(policy, policy.room());
       case Command.Write _ when policy.audit().isEmpty() ->
           deletionOf(policy, closedRoom(change).orElseThrow());
@@ -213,6 +215,11 @@ final class AdministratorRules {
     return WritePolicy.of(policy.issuer(), AdminAction.Kind.DELETE_ROOM, policy.isReplayed())
         .withRoom(room)
         .withDetail(state.lastSeq(conversation) - state.expired(conversation).seq());
+  }
+
+  private static WritePolicy withAdded(WritePolicy policy, ChatChange change) {
+    List<Long> added = change.arrivals();
+    return policy.withAccount(added.size() == 1 ? added.getFirst() : 0).withDetail(added.size());
   }
 
   /// Appends a second account that the write names, if any, to the detail.

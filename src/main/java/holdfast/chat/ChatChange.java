@@ -32,6 +32,17 @@ final class ChatChange {
     return events;
   }
 
+  /// Returns the accounts that the command has made members of a room so far.
+  List<Long> arrivals() {
+    List<Long> accounts = new ArrayList<>();
+    for (ChatEvent event : events) {
+      if (event instanceof ChatEvent.RoomChanged changed && changed.change().isArrival()) {
+        accounts.add(changed.account());
+      }
+    }
+    return accounts;
+  }
+
   /// Creates an event with `factory`, and emits it. `factory` receives the event's part number,
   /// which is its position among the events of this command.
   <E extends ChatEvent> E emit(IntFunction<E> factory) {

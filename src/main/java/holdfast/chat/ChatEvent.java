@@ -264,10 +264,9 @@ public sealed interface ChatEvent {
       return new RoomChanged(id, part, room, change, account, by, text, time);
     }
 
-    /// A deleted room has one event for each member, which the others do not need.
     @Override
     public List<Party> audience() {
-      return detail instanceof RoomChangeDetail.RoomDeleted
+      return detail.isForMemberOnly()
           ? List.of(Party.account(account))
           : List.of(Party.room(room), Party.account(account));
     }
@@ -309,6 +308,12 @@ public sealed interface ChatEvent {
     PRIVATE,
     PUBLIC,
     CLOSED,
+    /// Many accounts were added at once; the event names the last. Requires command version 6, like
+    /// the next two.
+    ADDED,
+    /// From now on, `@all` notifies the room only if a moderator or an owner writes it.
+    ALL_RESERVED,
+    ALL_ALLOWED,
     /// An invitation was declined, withdrawn or revoked. Requires command version 5.
     UNINVITED;
 

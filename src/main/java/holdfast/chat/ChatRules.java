@@ -36,6 +36,8 @@ final class ChatRules {
   private final RoomMemberRules members;
   private final RoomSettingRules settings;
   private final ModerationRules moderation;
+  private final AdditionRules additions;
+  private final DefaultRoomRules defaultRooms;
   private final InviteRules invites;
   private final ExternalRules externals;
   private final AccountRules accounts;
@@ -62,6 +64,8 @@ final class ChatRules {
     this.rooms = new RoomRules(state, limits, members);
     this.settings = new RoomSettingRules(state);
     this.moderation = new ModerationRules(state, limits, credentials, members);
+    this.additions = new AdditionRules(state, limits, members);
+    this.defaultRooms = new DefaultRoomRules(state);
     this.messages = new MessageRules(state);
     this.mentions = new MentionRules(state);
     this.imports = new ImportRules(state, rooms, members);
@@ -163,6 +167,8 @@ final class ChatRules {
       case Command.SetHold set -> holds.set(change, set);
       case Command.SetReadOnly set -> setReadOnly(change, set.readOnly());
       case Command.GiveRoom give -> members.give(change, give);
+      case Command.AddAccounts add -> additions.addByAdministrator(change, actor, add);
+      case Command.SetDefaultRoom set -> defaultRooms.set(change, set);
       case Command.RemoveRoom remove -> rooms.delete(change, actor, remove.room());
       case Command.RemoveAccount remove -> accounts.removeAccount(change, remove);
       case Command.RemoveMessages remove -> messages.removeWritten(change, remove);
@@ -192,6 +198,7 @@ final class ChatRules {
       case Command.LeaveRoom leave -> members.leave(change, actor, leave);
       case Command.DeleteRoom delete -> rooms.deleteOwn(change, actor, delete.room());
       case Command.Invite invite -> moderation.invite(change, actor, invite);
+      case Command.AddMembers add -> additions.addByOwner(change, actor, add);
       case Command.Kick kick -> moderation.kick(change, actor, kick);
       case Command.Ban ban -> moderation.ban(change, actor, ban);
       case Command.Unban unban -> moderation.unban(change, actor, unban);

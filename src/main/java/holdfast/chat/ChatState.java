@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 /// Read marks, mentions, room events, message changes and requests are append-only, so a client
 /// that was offline can catch up by reading their newest rows. Message rows can change: EDIT and
 /// DELETE update the message's row, and also append a message change.
-public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
+public interface ChatState extends NameState, OwnershipState, JoiningState, Visibility.Facts {
   /// Returns the time of the last applied command that carries a timestamp, initially 0.
   long time();
 
@@ -92,9 +92,6 @@ public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
   /// Returns whether any account has a non-empty password hash. Guests and deleted accounts have an
   /// empty hash, and so do not count.
   boolean hasPasswords();
-
-  /// Returns the oldest of the accounts that [#hasPasswords] counts.
-  Optional<Long> firstAccount();
 
   /// Returns the ids of the guest accounts, in ascending order.
   List<Long> guests();
@@ -186,8 +183,6 @@ public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
   /// user has redeemed an invitation.
   void setInvited(long account);
 
-  boolean isAdministrator(long account);
-
   boolean hasAdministrators();
 
   /// Grants or revokes the administrator role; idempotent. Deleting the account also revokes the
@@ -236,9 +231,6 @@ public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
   /// received invitations and bans. Its name and messages stay.
   void deleteAccount(long account, long time);
 
-  /// Returns whether `account` has blocked the account `blocked`. Called for every direct message.
-  boolean isBlocked(long account, long blocked);
-
   /// Returns the number of accounts that `account` has blocked.
   int blockCount(long account);
 
@@ -276,8 +268,6 @@ public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
 
   /// Removes a flag, if it is set.
   void removeFlag(long account, MessageFlag flag, long message);
-
-  Optional<String> preference(long account, String name);
 
   /// Counts the account's preferences whose names start with `prefix`.
   int preferenceCount(long account, String prefix);
@@ -400,6 +390,10 @@ public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
 
   void addMember(RoomMember member);
 
+  /// Records the seq of the room's last message at the time when the member joined. [#readSeq] is
+  /// never below it. Requires command version 6.
+  void setJoinedSeq(long room, long account, long seq);
+
   void removeMember(long room, long account);
 
   /// Removes all members of a room, and returns them in the order of their account ids.
@@ -410,12 +404,6 @@ public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
   /// Returns the account ids of a room's members, in ascending order.
   List<Long> accountsIn(long room);
 
-  /// Returns the room's owners, including disabled ones, in ascending order.
-  List<Long> owners(long room);
-
-  /// Returns the account that created the room, or empty if an import did.
-  Optional<Long> creatorOf(long room);
-
   /// Returns the account that last changed the room's topic or title, or empty if it still has the
   /// one with which it was created. Requires command version 5.
   Optional<Long> lastChangeOfText(long room, ChatEvent.RoomChange text);
@@ -423,9 +411,6 @@ public interface ChatState extends NameState, OwnershipState, Visibility.Facts {
   /// Returns whether `account` was kicked from the room at any point after the command with this
   /// `id`.
   boolean wasKickedSince(long id, long room, long account);
-
-  /// Returns the number of rooms that `account` is in.
-  int roomCount(long account);
 
   Optional<Message> message(long id);
 

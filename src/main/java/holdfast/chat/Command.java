@@ -462,6 +462,32 @@ public sealed interface Command {
     }
   }
 
+  /// Adds those of `accounts` to the room that [Additions] allows.
+  @Since(VERSION_1_6)
+  record AddAccounts(
+      long time, RequestKey request, @Id long room, @Id(required = false) List<Long> accounts)
+      implements OperatorWrite, ChangesRoom {
+    public AddAccounts {
+      accounts = List.copyOf(accounts);
+    }
+
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(ADMINISTRATOR, Kind.ADD_MEMBERS, /* isReplayed= */ true).withRoom(room);
+    }
+  }
+
+  /// Makes a public room one of the [DefaultRooms], or ends that with `remove`.
+  @Since(VERSION_1_6)
+  record SetDefaultRoom(long time, RequestKey request, @Id long room, boolean remove)
+      implements OperatorWrite, ChangesRoom {
+    @Override
+    public WritePolicy policy() {
+      Kind kind = remove ? Kind.END_DEFAULT_ROOM : Kind.SET_DEFAULT_ROOM;
+      return WritePolicy.of(ADMINISTRATOR, kind, /* isReplayed= */ true).withRoom(room);
+    }
+  }
+
   /// Deletes any room, like [DeleteRoom].
   @Since(VERSION_1_5)
   record RemoveRoom(long time, RequestKey request, @Id long room)
@@ -794,15 +820,36 @@ public sealed interface Command {
     }
   }
 
-  /// Sets a room's title, who may post in it, or both. An absent value is left unchanged.
+  /// Adds `accounts` to a room that the account owns, without an invitation.
+  @Since(VERSION_1_6)
+  record AddMembers(
+      long time, RequestKey request, @Id long room, @Id(required = false) List<Long> accounts)
+      implements Write, ChangesRoom {
+    public AddMembers {
+      accounts = List.copyOf(accounts);
+    }
+  }
+
+  /// Changes a room's [RoomOptions]. An absent value is left unchanged.
   @Since(VERSION_1_1)
   record SetRoom(
       long time,
       RequestKey request,
       @Id long room,
       Optional<String> title,
-      Optional<RoomOptions.Posting> posting)
-      implements Write {}
+      Optional<RoomOptions.Posting> posting,
+      @Since(VERSION_1_6) Optional<Boolean> reserveAll)
+      implements Write {
+    /// Creates a command without `reserveAll`.
+    public SetRoom(
+        long time,
+        RequestKey request,
+        long room,
+        Optional<String> title,
+        Optional<RoomOptions.Posting> posting) {
+      this(time, request, room, title, posting, Optional.empty());
+    }
+  }
 
   record JoinRoom(long time, RequestKey request, @Id long room) implements Write, ChangesRoom {}
 

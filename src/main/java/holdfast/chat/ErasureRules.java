@@ -69,7 +69,10 @@ final class ErasureRules {
     }
     if (hasTitle) {
       settings.setOptions(
-          change, account, id, new RoomOptions("", options.posting(), options.isGroup()));
+          change,
+          account,
+          id,
+          new RoomOptions("", options.posting(), options.isGroup(), options.reservesAll()));
     }
     return true;
   }

@@ -7,6 +7,8 @@ import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// The rules for what an external account may do and become, and for making an account external.
@@ -62,7 +64,7 @@ final class ExternalRules {
         : Optional.of(AccountRules.noSuchUser(change));
   }
 
-  /// Makes an account external, or ordinary again. An ordinary one joins `#general`, as if new.
+  /// Makes an account external, or ordinary again. An ordinary one joins the default rooms.
   Outcome set(ChatChange change, Command.SetExternal set) {
     long id = set.account();
     Optional<Account> account = state.account(id).filter(found -> !found.isDeleted());
@@ -74,9 +76,7 @@ final class ExternalRules {
     }
     if (set.remove()) {
       state.setKind(id, AccountKind.ORDINARY);
-      if (!members.isAtRoomLimit(id)) {
-        rooms.enterGeneral(change, id, false);
-      }
+      rooms.enterDefaultRooms(change, id, false);
       return change.done();
     }
     if (!account.get().isPerson() || account.get().kind() != AccountKind.ORDINARY) {
@@ -91,7 +91,8 @@ final class ExternalRules {
   }
 
   /// Makes an account external. It hands over the rooms that it owns, and stays in them. It leaves
-  /// a public `#general`, which it joined unasked, and where it would still meet everyone.
+  /// the default rooms and a public `#general`, which it joined unasked, and where it would still
+  /// meet everyone.
   void limit(ChatChange change, long account) {
     state.setKind(account, AccountKind.EXTERNAL);
     members.addOwners(change, account, RoomOwnership.of(state));
@@ -101,11 +102,16 @@ final class ExternalRules {
         members.giveRole(change, member, RoomRole.MEMBER, account);
       }
     }
+    List<Long> common = new ArrayList<>(new DefaultRooms(state).current());
     state
         .roomNamed(Room.GENERAL)
         .filter(general -> !general.isPrivate())
-        .flatMap(general -> state.member(general.id(), account))
-        .ifPresent(member -> members.removeLeaver(change, member, new RoomChangeDetail.None()));
+        .ifPresent(general -> common.add(general.id()));
+    for (long room : common) {
+      state
+          .member(room, account)
+          .ifPresent(member -> members.removeLeaver(change, member, new RoomChangeDetail.None()));
+    }
     // Any visitor can become the keeper of a public room, in which others go on writing.
     for (long room : state.roomsKeptBy(account)) {
       if (!state.room(room).orElseThrow().isPrivate()) {

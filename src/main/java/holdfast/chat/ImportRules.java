@@ -317,7 +317,7 @@ final class ImportRules {
     List<RoomBan> bans = state.bans(old.id());
     List<InviteCode> codes = state.inviteCodes(old.id());
     List<Webhook> webhooks = state.webhooks(old.id());
-    boolean isOfficial = rooms.isOfficial(old.id());
+    boolean isOfficial = new DefaultRooms(state).isOfficial(old.id());
     rooms.delete(change, 0, old.id());
 
     long room = change.id();
@@ -327,6 +327,7 @@ final class ImportRules {
     } else {
       rooms.open(change, former.getFirst().account(), old.name(), old.topic(), old.isPrivate());
     }
+    new DefaultRoomRules(state).onReplaced(old.id(), room);
     state.setRoomOptions(room, options);
     for (RoomMember member : former) {
       if (state.member(room, member.account()).isPresent()

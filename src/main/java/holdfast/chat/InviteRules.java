@@ -212,13 +212,10 @@ final class InviteRules {
 
   /// Adds the account to each room of an external link that it can enter.
   private void enterAll(ChatChange change, long account, InviteCode code) {
-    // One command can store only one read mark.
-    boolean isFirst = true;
     for (long room : roomsOf(code)) {
       if (state.member(room, account).isEmpty()
           && checkEntry(change, account, code, room).isEmpty()) {
-        members.add(change, account, room, isFirst);
-        isFirst = false;
+        members.add(change, account, room);
       }
     }
   }

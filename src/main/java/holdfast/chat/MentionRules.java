@@ -32,15 +32,22 @@ final class MentionRules {
   }
 
   /// Returns whether a new message mentions all members of its room. Such a mention is ignored if
-  /// the message is a notice, if its sender is a guest or external, or if the room has had another
-  /// one within `MENTION_ALL_INTERVAL_MS`.
+  /// the message is a notice, if `RoomOptions.allowsAll` denies it to its sender, or if the room
+  /// has had another one within `MENTION_ALL_INTERVAL_MS`.
   boolean isToAll(ChatChange change, Command.Send send, long sender) {
     MessageContent content = send.content();
     return !content.notice()
         && send.conversation().isRoom()
         && (send.audience().isPresent() ? send.audience().get().all() : namesAll(content.text()))
-        && state.account(sender).filter(one -> one.isGuest() || one.isExternal()).isEmpty()
+        && allowsAll(send.conversation().roomId(), sender)
         && mayMentionAll(change, send.conversation());
+  }
+
+  private boolean allowsAll(long room, long sender) {
+    return state
+        .roomOptions(room)
+        .allowsAll(
+            state.account(sender).orElseThrow(), state.member(room, sender).orElseThrow().role());
   }
 
   /// Returns whether a webhook's new message mentions all members of `room`.

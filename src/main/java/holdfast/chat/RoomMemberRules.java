@@ -61,14 +61,21 @@ final class RoomMemberRules {
     if (rejection.isPresent()) {
       return rejection.get();
     }
-    add(change, account, roomId, true);
+    add(change, account, roomId);
     return change.done();
   }
 
   /// Adds a member.
-  ///
-  /// @param isRead whether the room's existing messages are marked as read
-  void add(ChatChange change, long account, long roomId, boolean isRead) {
+  void add(ChatChange change, long account, long roomId) {
+    RoomChangeDetail detail =
+        new Visibility(state).isExternal(account)
+            ? new RoomChangeDetail.External()
+            : new RoomChangeDetail.None();
+    add(change, account, roomId, account, detail);
+  }
+
+  /// Adds a member. Every way into an existing room ends here.
+  void add(ChatChange change, long account, long roomId, long by, RoomChangeDetail detail) {
     if (state.isInvited(roomId, account)) {
       state.removeInvitation(roomId, account);
     }
@@ -76,18 +83,28 @@ final class RoomMemberRules {
     RoomMember member = new RoomMember(roomId, account, RoomRole.MEMBER, change.id());
     state.addMember(member);
     keepers.onJoined(roomId, account);
-    ConversationId conversation = ConversationId.room(roomId);
-    long last = state.lastSeq(conversation);
-    if (isRead && last > state.readSeq(account, conversation)) {
-      state.addMark(change.id(), account, conversation, last);
-    }
-    RoomChangeDetail detail =
-        new Visibility(state).isExternal(account)
-            ? new RoomChangeDetail.External()
-            : new RoomChangeDetail.None();
-    change.emitRoomChange(state, roomId, RoomChange.JOINED, account, account, detail);
+    markHistoryRead(change, account, roomId);
+    change.emitRoomChange(state, roomId, RoomChange.JOINED, account, by, detail);
     if (role != member.role()) {
       giveRole(change, member, role, account);
+    }
+  }
+
+  /// Makes sure that what was written before the account joined is not unread.
+  ///
+  /// Before command version 6, this takes a read mark. A command can store only one, so it covers
+  /// only the first room that the command adds the account to.
+  private void markHistoryRead(ChatChange change, long account, long room) {
+    ConversationId conversation = ConversationId.room(room);
+    long last = state.lastSeq(conversation);
+    if (last == 0) {
+      return;
+    }
+    if (state.commandVersion() >= Command.VERSION_1_6) {
+      state.setJoinedSeq(room, account, last);
+    } else if (last > state.readSeq(account, conversation)
+        && !change.arrivals().contains(account)) {
+      state.addMark(change.id(), account, conversation, last);
     }
   }
 
@@ -110,7 +127,7 @@ final class RoomMemberRules {
       if (state.isBanned(room, account)) {
         state.removeBan(room, account);
       }
-      add(change, account, room, true);
+      add(change, account, room);
     }
     RoomMember member = state.member(room, account).orElseThrow();
     if (member.role() == RoomRole.OWNER) {
@@ -123,8 +140,7 @@ final class RoomMemberRules {
   /// Makes `successor` an owner in place of `account`, after adding it if it is not a member.
   void addSuccessor(ChatChange change, long room, long successor, long account) {
     if (state.member(room, successor).isEmpty()) {
-      // One command can store only one read mark.
-      add(change, successor, room, false);
+      add(change, successor, room);
     }
     RoomMember member = state.member(room, successor).orElseThrow();
     if (member.role() != RoomRole.OWNER) {

@@ -16,7 +16,6 @@ import holdfast.chat.model.RoomRole;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /// The rules for creating and deleting rooms, including groups and `#general`.
 final class RoomRules {
@@ -82,9 +81,7 @@ final class RoomRules {
       if (state.isBlocked(account, creator)) {
         return change.reject(RejectionCode.BLOCKED, name + " has blocked you");
       }
-      // An account can be added to a group only while it is below half of its room limit. Otherwise
-      // other users could add it to so many groups that it could not join any room.
-      if (state.roomCount(account) >= Math.ceilDiv(members.roomsMax(account), 2)) {
+      if (state.roomCount(account) >= Additions.unaskedRoomsMax(members.roomsMax(account))) {
         return change.reject(
             RejectionCode.LIMIT,
             name + " is in too many rooms to be added to a group; invite them to a room instead");
@@ -96,7 +93,7 @@ final class RoomRules {
             creator,
             new Command.CreateRoom(group.time(), group.request(), group.room(), "", true));
     if (created instanceof Outcome.Done) {
-      others.forEach(account -> members.add(change, account, room, true));
+      others.forEach(account -> members.add(change, account, room));
       boolean isGroup = state.commandVersion() >= Command.VERSION_1_3;
       settings.setOptions(
           change, creator, room, new RoomOptions(group.title(), Posting.MEMBERS, isGroup));
@@ -131,24 +128,6 @@ final class RoomRules {
         || !state.hasAdministrators();
   }
 
-  /// Returns whether new accounts may be put into the room. Without administrators, any user can
-  /// create `#general`, and would moderate everyone who signs up.
-  boolean isOfficial(long room) {
-    if (state.commandVersion() < Command.VERSION_1_5) {
-      return true;
-    }
-    Optional<Long> first = state.firstAccount();
-    Predicate<Long> isTrusted =
-        account -> first.equals(Optional.of(account)) || state.isAdministrator(account);
-    // An account has the room's id if the command that created the cluster's first account or
-    // administrator created the room, too.
-    return state
-            .creatorOf(room)
-            .map(creator -> creator == room || isTrusted.test(creator))
-            .orElse(true)
-        || state.owners(room).stream().anyMatch(isTrusted);
-  }
-
   /// Creates `#general` for an administrator, unless it exists.
   Outcome createGeneral(ChatChange change, long administrator) {
     if (state.roomNamed(GENERAL).isPresent()) {
@@ -161,33 +140,23 @@ final class RoomRules {
     return change.done();
   }
 
-  /// Adds a new account to the public room `#general`. If that room does not exist and this is the
-  /// cluster's first account or first administrator, creates the room.
-  void enterGeneral(ChatChange change, long account, boolean isFirst) {
-    Optional<Room> room = state.roomNamed(GENERAL);
-    if (room.isEmpty()) {
-      if (isFirst && mayCreateGeneral(account) && !new Visibility(state).isExternal(account)) {
-        open(change, account, GENERAL, "", false);
-      }
+  /// Adds a new account to the [DefaultRooms]. If `#general` does not exist and this is the
+  /// cluster's first account or first administrator, creates that room.
+  void enterDefaultRooms(ChatChange change, long account, boolean isFirst) {
+    if (new Visibility(state).isExternal(account)) {
       return;
     }
-    long id = room.get().id();
-    boolean mayEnter =
-        new Visibility(state).isPublicFor(account, room.get())
-            && state.member(id, account).isEmpty()
-            && !state.isBanned(id, account)
-            && !state.roomOptions(id).isArchived()
-            && state.memberCount(id) < limits.roomMembersMax()
-            && isOfficial(id);
-    if (mayEnter) {
-      // Joining a room normally marks it as read, but one command can store only one read mark. If
-      // the same sign-up has already joined another room through an invite code, it may have stored
-      // a read mark for that room. In that case `#general` is left unread.
-      boolean isMarked =
-          state.roomsOf(account).stream()
-              .flatMap(other -> state.member(other, account).stream())
-              .anyMatch(member -> member.joined() == change.id());
-      members.add(change, account, id, !isMarked);
+    if (isFirst && state.roomNamed(GENERAL).isEmpty() && mayCreateGeneral(account)) {
+      open(change, account, GENERAL, "", false);
+    }
+    for (long room : new DefaultRooms(state).current()) {
+      if (state.member(room, account).isEmpty()
+          && !state.isBanned(room, account)
+          && !state.roomOptions(room).isArchived()
+          && state.memberCount(room) < limits.roomMembersMax()
+          && (state.commandVersion() < Command.VERSION_1_6 || !members.isAtRoomLimit(account))) {
+        members.add(change, account, room);
+      }
     }
   }
 

@@ -63,6 +63,9 @@ final class RoomSettingRules {
     }
     if (state.room(room).orElseThrow().isPrivate() != set.isPrivate()) {
       state.setPrivate(room, set.isPrivate());
+      if (set.isPrivate()) {
+        new DefaultRoomRules(state).onPrivate(room);
+      }
       RoomChange what = set.isPrivate() ? RoomChange.PRIVATE : RoomChange.PUBLIC;
       change.emitRoomChange(state, room, what, actor, actor);
     }
@@ -81,7 +84,10 @@ final class RoomSettingRules {
     RoomOptions old = state.roomOptions(room);
     RoomOptions wanted =
         new RoomOptions(
-            set.title().orElse(old.title()), set.posting().orElse(old.posting()), old.isGroup());
+            set.title().orElse(old.title()),
+            set.posting().orElse(old.posting()),
+            old.isGroup(),
+            set.reserveAll().orElse(old.reservesAll()));
     // Guests cannot archive a room. An archived room is never closed, so its name would stay taken
     // long after the guest has left.
     if (wanted.isArchived() && access.isGuest(actor)) {
@@ -121,6 +127,10 @@ final class RoomSettingRules {
           actor,
           actor,
           new RoomChangeDetail.NewPosting(wanted.posting()));
+    }
+    if (wanted.reservesAll() != old.reservesAll()) {
+      RoomChange what = wanted.reservesAll() ? RoomChange.ALL_RESERVED : RoomChange.ALL_ALLOWED;
+      change.emitRoomChange(state, room, what, actor, actor);
     }
   }
 

@@ -9,18 +9,22 @@ import holdfast.operate.ExitStatus;
 import holdfast.operate.HumanUnits;
 import holdfast.operate.OperatorClient;
 import java.io.PrintWriter;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.stream.Gatherers;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
-/// The `room` commands, with which operators list, hold and delete rooms.
+/// The `room` commands, with which operators manage rooms.
 @Command(
     name = "room",
-    description = "List all rooms, put one on hold, or delete one.",
+    description = "List, hold and delete rooms, add people to them, and choose the default rooms.",
     footer = {
       "",
       "Exit status: 0 done, 4 rejected, 1 cancelled, result unknown or no server answers.",
@@ -89,6 +93,98 @@ final class RoomCommand extends ConfiguredCommand {
       printLine("! all are disabled or gone; `user owner '#ROOM' NAME` gives a room a new owner");
     }
     out.flush();
+    return 0;
+  }
+
+  @Command(
+      description = {
+        "Add people to a room, without an invitation. They can read its whole history, which is not unread for them.",
+        "Accounts that are banned from the room or disabled are left out, and listed."
+      })
+  int add(
+      @Parameters(index = "0", paramLabel = "#ROOM") String name,
+      @Parameters(index = "1..*", paramLabel = "NAME") List<String> usernames,
+      @Option(
+              names = "--everyone",
+              description = "Add all enabled accounts, except guests, bots and external accounts.")
+          boolean everyone,
+      @Option(names = "--yes", description = "Do not ask for confirmation.") boolean yes)
+      throws Exception {
+    if (everyone != (usernames == null)) {
+      throw new ParameterException(spec.commandLine(), "give either names or --everyone");
+    }
+    String room = UserCommand.room(name);
+    // Create all requests first, so that a malformed name changes nothing.
+    List<UserAdmin.AddAccounts> requests =
+        everyone
+            ? List.of(addAccounts(room, List.of()))
+            : usernames.stream()
+                .distinct()
+                .gather(Gatherers.windowFixed(UserAdmin.AddAccounts.ACCOUNTS_MAX))
+                .map(some -> addAccounts(room, some))
+                .toList();
+    if (everyone
+        && !yes
+        && !isConfirmed("add everyone to %s, with its whole history".formatted(room))) {
+      return ExitStatus.FAILED;
+    }
+    long added = 0;
+    try (OperatorClient client = client()) {
+      for (Queue<UserAdmin.AddAccounts> left = new ArrayDeque<>(requests); !left.isEmpty(); ) {
+        OkPayload.AddedAccounts done = client.ask(left.remove(), OkPayload.AddedAccounts.class);
+        added += done.added();
+        done.skipped()
+            .forEach(one ->
+                printLine(
+                    "not added: %s (%s)"
+                        .formatted(one.username(), one.reason().replace('_', ' '))));
+        if (done.more()) {
+          left.add(addAccounts(room, List.of()));
+        }
+      }
+    } catch (Exception e) {
+      if (added > 0) {
+        printLine(
+            "added %s so far; repeating the command adds the rest"
+                .formatted(TextTable.count(added, "account")));
+      }
+      throw e;
+    }
+    printLine("added %s to %s".formatted(TextTable.count(added, "account"), room));
+    return 0;
+  }
+
+  /// Returns a request for these accounts, or for everyone if there are none.
+  private static UserAdmin.AddAccounts addAccounts(String room, List<String> usernames) {
+    return new UserAdmin.AddAccounts(
+        OperatorClient.idempotentHeader(), room, usernames, usernames.isEmpty());
+  }
+
+  @Command(
+      name = "default",
+      description = {
+        "Make new accounts join a public room. Without a room, list the default rooms.",
+        "At first, only #general is one. Existing accounts are not added: use `room add --everyone`."
+      })
+  int setDefault(
+      @Parameters(paramLabel = "#ROOM", arity = "0..1") Optional<String> name,
+      @Option(names = "--remove", description = "New accounts no longer join it.") boolean remove)
+      throws Exception {
+    if (remove && name.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "--remove needs a room");
+    }
+    try (OperatorClient client = client()) {
+      if (name.isPresent()) {
+        client.ask(
+            new UserAdmin.SetDefaultRoom(
+                OperatorClient.idempotentHeader(), UserCommand.room(name.get()), remove),
+            OkPayload.Written.class);
+      }
+      List<String> defaults =
+          rooms(client, "*").stream().filter(RoomState::isDefault).map(RoomState::room).toList();
+      printLine(
+          "new accounts join " + (defaults.isEmpty() ? "no room" : String.join(", ", defaults)));
+    }
     return 0;
   }
 

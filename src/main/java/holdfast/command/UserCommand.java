@@ -362,7 +362,7 @@ final class UserCommand extends ConfiguredCommand {
       description = {
         "Limit an account to its rooms, such as a contractor's.",
         "For an external account every room is private, and only those who share a room or a conversation with it exist. "
-            + "It leaves #general, hands over the rooms that it owns, and stays in its other rooms. Its webhooks are revoked for good. "
+            + "It leaves #general and the default rooms, hands over the rooms that it owns, and stays in its other rooms. Its webhooks are revoked for good. "
             + "These changes are listed first, and at a terminal you are asked. For a new account, see invite --external."
       })
   int external(

@@ -68,7 +68,16 @@ final class Chat {
     withdrawals = new Withdrawals(ui, lock, requests);
     outbox =
         new Outbox(
-            ui, lock, requests, lookups, conversations, printer, lastSent, withdrawals, written);
+            ui,
+            lock,
+            requests,
+            lookups,
+            conversations,
+            printer,
+            lastSent,
+            withdrawals,
+            written,
+            new AllMentionCheck(ui, requests, lookups, questions));
     activity = new Activity(ui, requests, conversations);
     pager = new Pager(ui, requests, selection, conversations, outbox, printer, search);
     navigator = new Navigator(selection, conversations, outbox, activity, pager);

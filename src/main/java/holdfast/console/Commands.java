@@ -181,6 +181,7 @@ record Commands(
           entry("members", (to, a) -> to.rooms.members(a.get(0)), ROOM.optional())
               .withAliases("who", "names"),
           entry("invite", (to, a) -> to.rooms.invite(a.get(0), a.get(1)), ACCOUNT, TO_ROOM),
+          entry("add", (to, a) -> to.rooms.add(a.get(0), a.get(1)), ACCOUNT, TO_ROOM),
           entry(
               "code",
               (to, a) -> to.rooms.code(a.get(0)),

@@ -127,8 +127,19 @@ public final class ConsoleTexts {
           case "joined" ->
               event.username()
                   + (event.external() ? " (external)" : "")
-                  + " joined "
-                  + event.room();
+                  + (event.added() > 0 ? " was added to " : " joined ")
+                  + event.room()
+                  + addedBy(event);
+          case "added" ->
+              "%d people%s were added to %s%s"
+                  .formatted(
+                      event.added(),
+                      event.external() ? ", including external ones," : "",
+                      event.room(),
+                      addedBy(event));
+          case "all_reserved" ->
+              event.by() + " reserved @all in " + event.room() + " for moderators";
+          case "all_allowed" -> event.by() + " let all members use @all in " + event.room();
           case "left" ->
               event.username()
                   + " left "
@@ -175,6 +186,10 @@ public final class ConsoleTexts {
                   + whom(event, me);
           default -> event.room() + ": " + event.change() + " " + event.username();
         });
+  }
+
+  private static String addedBy(ServerEvent.Room event) {
+    return event.by().equals(event.username()) ? "" : " by " + event.by();
   }
 
   private static String whom(ServerEvent.Room event, String me) {

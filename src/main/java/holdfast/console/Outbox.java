@@ -55,6 +55,7 @@ final class Outbox {
   private final LastSent lastSent;
   private final Withdrawals withdrawals;
   private final ScriptMessages written;
+  private final AllMentionCheck allMentions;
 
   /// The messages in flight, by `request_id`.
   private final Map<String, Unsent> sending = new LinkedHashMap<>();
@@ -82,7 +83,8 @@ final class Outbox {
       MessagePrinter printer,
       LastSent lastSent,
       Withdrawals withdrawals,
-      ScriptMessages written) {
+      ScriptMessages written,
+      AllMentionCheck allMentions) {
     this.ui = ui;
     this.lock = lock;
     this.requests = requests;
@@ -92,6 +94,7 @@ final class Outbox {
     this.lastSent = lastSent;
     this.withdrawals = withdrawals;
     this.written = written;
+    this.allMentions = allMentions;
   }
 
   /// Sends a message without blocking.
@@ -100,8 +103,15 @@ final class Outbox {
   void send(String to, String text, long replyTo) {
     Unsent message = new Unsent(to, sendable(text), replyTo, ui.now(), "", "", Kind.TEXT);
     checkCapacity();
-    requests.reportWaiting(ConsoleTexts.quoted(message.text()));
-    post(message);
+    if (allMentions.isNeeded(message)) {
+      lastSent.onEntered();
+      lastSent.onAddressed(to);
+      release(
+          hold(new Unsent(to, message.text(), replyTo, message.time(), "", "", Kind.UNCHECKED)));
+    } else {
+      requests.reportWaiting(ConsoleTexts.quoted(message.text()));
+      post(message);
+    }
   }
 
   private void checkCapacity() {
@@ -142,9 +152,23 @@ final class Outbox {
     return message;
   }
 
-  /// Sends a held message, unless it was withdrawn.
+  /// Sends a held message, unless it was withdrawn, or the user does not confirm its `@all`.
   void release(Unsent held) {
-    Optional.ofNullable(sending.get(held.requestId())).map(Unsent::checked).ifPresent(this::post);
+    Runnable send =
+        () ->
+            Optional.ofNullable(sending.get(held.requestId()))
+                .map(Unsent::checked)
+                .ifPresent(this::post);
+    if (allMentions.isNeeded(held)) {
+      allMentions.run(
+          held,
+          send,
+          () ->
+              Optional.ofNullable(sending.remove(held.requestId()))
+                  .map(aside -> () -> post(aside.checked())));
+    } else {
+      send.run();
+    }
   }
 
   void drop(Unsent held) {

@@ -11,6 +11,7 @@ import holdfast.chat.model.InviteCode;
 import holdfast.console.Arguments.BadLineException;
 import holdfast.console.Arguments.Words;
 import holdfast.util.SpokenSecret;
+import java.util.List;
 import java.util.Optional;
 
 /// The commands that list rooms, and manage a room's settings, members and invite codes.
@@ -114,6 +115,14 @@ record RoomCommands(
 
   void invite(String name, String room) {
     changeMember(name, room, ClientRequest.Invite::new, "%s was invited to %s.");
+  }
+
+  void add(String name, String room) {
+    changeMember(
+        name,
+        room,
+        (header, in, who) -> new ClientRequest.AddMembers(header, in, List.of(who)),
+        "%s is now a member of %s.");
   }
 
   void ban(String name, String room) {

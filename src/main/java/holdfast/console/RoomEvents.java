@@ -26,6 +26,14 @@ record RoomEvents(
       requests.handle(nameLookups.rooms(room), _ -> print.run(), _ -> print.run());
       return;
     }
+    if (aboutMe && event.change().equals("joined") && event.added() > 0) {
+      ui.info(
+          (event.by().equals(ui.me()) ? "You were added" : event.by() + " added you")
+              + " to "
+              + room
+              + ".");
+      return;
+    }
     if (event.deleted()) {
       ui.info(
           room + " was deleted" + (event.by().equals(ui.me()) ? "." : " by " + event.by() + "."));

@@ -76,7 +76,7 @@ final class SavedSessions {
       Kind kind) {
     enum Kind {
       TEXT,
-      /// A text whose recipient no server has checked yet (see [NameLookups]).
+      /// A text that waits for a check by [NameLookups] or [AllMentionCheck].
       UNCHECKED,
       FILE
     }

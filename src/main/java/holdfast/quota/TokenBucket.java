@@ -26,10 +26,15 @@ public final class TokenBucket {
 
   /// Admits one event and returns 0, or returns the milliseconds after which to try again. A
   /// rejected attempt is not counted.
-  public synchronized long take(long nowNanos) {
-    long waitMs = waitMs(nowNanos);
+  public long take(long nowNanos) {
+    return take(1, nowNanos);
+  }
+
+  /// Admits all of the events or none, like [#take(long)]. They must fit into the burst.
+  public synchronized long take(int events, long nowNanos) {
+    long waitMs = waitMs(nowNanos, burstNanos - (events - 1) * intervalNanos);
     if (waitMs == 0) {
-      add(1, nowNanos);
+      add(events, nowNanos);
     }
     return waitMs;
   }

@@ -318,11 +318,11 @@ final class RequestDispatcher implements ChatService {
       case ClientRequest.CreateRoom _ -> limits.checkNames(connection.allowance());
       case ClientRequest.CreateGroup group -> {
         limits.checkNames(connection.allowance());
-        for (int i = 0; i < group.usernames().size(); i++) {
-          limits.onInvitation(login.account());
-        }
+        limits.onInvitations(login.account(), group.usernames().size());
       }
-      case ClientRequest.Invite _ -> limits.onInvitation(login.account());
+      case ClientRequest.AddMembers add ->
+          limits.onInvitations(login.account(), add.usernames().size());
+      case ClientRequest.Invite _ -> limits.onInvitations(login.account(), 1);
       case ClientRequest.Write _ -> {}
     }
   }

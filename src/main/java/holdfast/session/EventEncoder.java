@@ -165,12 +165,21 @@ public final class EventEncoder {
         /* gone= */ changed.detail() instanceof AccountDeleted,
         /* guest= */ isGuest.test(changed.by()),
         /* deleted= */ changed.detail() instanceof RoomDeleted,
-        /* external= */ changed.detail() instanceof RoomChangeDetail.External,
+        /* external= */ changed.detail().bringsExternal(),
+        /* added= */ added(changed.detail()),
         /* reason= */ detail(changed, Reason.class)
             .map(Reason::text)
             .filter(_ -> !isErased(changed.by())),
         /* time= */ Optional.of(changed.time()).filter(time -> time > 0),
         /* cursor= */ cursor);
+  }
+
+  private static int added(RoomChangeDetail detail) {
+    return switch (detail) {
+      case RoomChangeDetail.Added _ -> 1;
+      case RoomChangeDetail.NewMembers members -> members.count();
+      case RoomChangeDetail _ -> 0;
+    };
   }
 
   private static Optional<SharedEvent> shared(ServerEvent event) {

@@ -82,7 +82,7 @@ final class WebPageLongListsIT {
     page.page().locator(".about-button").click();
     page.page().getByLabel("Find a member").fill("berg");
     Locator rows = page.page().locator(".panel .people li");
-    for (int shown = 100; shown < MEMBERS; shown += 100) {
+    for (int shown = 20; shown < MEMBERS; shown += 100) {
       assertThat(rows).hasCount(shown);
       page.button("Show more").click();
     }

@@ -199,6 +199,7 @@ public final class TestPayloads {
         false,
         false,
         false,
+        0,
         Optional.empty(),
         time,
         cursor);

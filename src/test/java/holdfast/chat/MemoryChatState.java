@@ -130,6 +130,10 @@ public final class MemoryChatState implements ChatState {
 
   private final Map<ConversationId, Long> lastSeqs = new HashMap<>();
   private final Map<Reader, Long> readSeqs = new HashMap<>();
+
+  /// Stays when a member leaves, but then does not count, and is replaced if it returns.
+  private final Map<Reader, Long> joinedSeqs = new HashMap<>();
+
   private final List<Mark> marks = new ArrayList<>();
   private final List<Mention> mentions = new ArrayList<>();
   private final List<MessageChange> changes = new ArrayList<>();
@@ -168,6 +172,7 @@ public final class MemoryChatState implements ChatState {
     copy.expiredRoots.putAll(expiredRoots);
     copy.lastSeqs.putAll(lastSeqs);
     copy.readSeqs.putAll(readSeqs);
+    copy.joinedSeqs.putAll(joinedSeqs);
     copy.marks.addAll(marks);
     copy.mentions.addAll(mentions);
     copy.changes.addAll(changes);
@@ -820,6 +825,12 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
+  public void setJoinedSeq(long room, long account, long seq) {
+    existing(existing(members, room), account);
+    put(joinedSeqs, new Reader(account, ConversationId.room(room)), seq);
+  }
+
+  @Override
   public void removeMember(long room, long account) {
     remove(existing(members, room), account);
   }
@@ -1096,8 +1107,11 @@ public final class MemoryChatState implements ChatState {
 
   @Override
   public long readSeq(long account, ConversationId conversation) {
-    return Math.max(
-        readSeqs.getOrDefault(new Reader(account, conversation), 0L), expired(conversation).seq());
+    Reader reader = new Reader(account, conversation);
+    boolean isMember = conversation.isRoom() && member(conversation.roomId(), account).isPresent();
+    long floor =
+        Math.max(isMember ? joinedSeqs.getOrDefault(reader, 0L) : 0, expired(conversation).seq());
+    return Math.max(readSeqs.getOrDefault(reader, 0L), floor);
   }
 
   @Override

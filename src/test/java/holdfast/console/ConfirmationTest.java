@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.console.RunningConsole.Mode;
+import holdfast.protocol.Crowds;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
 import java.io.IOException;
@@ -357,6 +358,32 @@ final class ConfirmationTest {
     assertFalse(shown.contains(QUESTION) || shown.contains("Deleted"), shown);
     awaitTexts("", "evening", "yes");
     assertEquals(List.of("", "yes"), texts(ann));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void allAsksBeforeItNotifiesMoreThanFiftyPeople(Mode mode) throws Exception {
+    start(mode);
+    try (RawClient operator = servers.operator(1)) {
+      Crowds.addTo(operator, room, AllMentionCheck.UNASKED_MAX - 1);
+      console.await("49 people");
+      say("fifty, @all");
+      Crowds.addTo(operator, room, AllMentionCheck.UNASKED_MAX);
+    }
+    say("`@all` is code");
+    assertMentions(enter("lunch, @here?", QUESTION), "51", room);
+    enter("no", "Not done");
+    enter("/reply ^1 @everyone", QUESTION);
+    enter("no", "Not done");
+    enter("/msg " + room + " @all dinner", QUESTION);
+    console.type("/yes");
+    awaitTexts("rules", "morning", "fifty, @all", "`@all` is code", "@all dinner");
+
+    bob.ok("CREATE_ROOM", "{'room':'%s-b'}".formatted(room));
+    bob.ok("SET_ROOM", "{'room':'%s-b','reserve_all':true}".formatted(room));
+    bob.ok("ADD_MEMBERS", "{'room':'%s-b','usernames':['%s']}".formatted(room, annName));
+    console.await(bobName + " added you");
+    enter("/msg " + room + "-b @all hello", "moderators");
   }
 
   private void assertReplyAsks() {

@@ -38,6 +38,8 @@ final class AdministratorsTest {
       ACCOUNT_SESSIONS | {'username':'<target>'}
       END_ACCOUNT_SESSION | {'username':'<target>','session':<session>}
       GIVE_ROOM | {'room':'#<target>','username':'<target>'}
+      ADD_ACCOUNTS | {'room':'#<target>','usernames':['<target>']}
+      SET_DEFAULT_ROOM | {'room':'#<target>','remove':true}
       SET_EXTERNAL | {'username':'<target>','remove':true}
       RESET_PASSWORD | {'username':'<target>','password':'kibomu-tasole'}
       PREVIEW_HAND_OVER | {'username':'<target>'}

@@ -267,6 +267,11 @@ final class CostScenarios {
                     "",
                     "{'room':'#group$n','title':'t','usernames':%s}"
                         .formatted(list(20, n -> "'user" + n + "'"))),
+                ok(
+                    "ADD_MEMBERS",
+                    "",
+                    "{'room':'#group$n','usernames':%s}"
+                        .formatted(list(10, n -> "'user" + (20 + n) + "'"))),
                 ok("LEAVE_ROOM", "of a group", "{'room':'#group$n'}"),
                 ok("JOIN_ROOM", "", "{'room':'#spare'}"))));
   }

@@ -319,6 +319,13 @@ public final class ErrorTable {
       CREATE_GROUP | alice | {'room':'#open','title':'x','usernames':['bob']} | ROOM_EXISTS
       CREATE_GROUP | alice | {'room':'#new','title':'x','usernames':['bob','grim']} | BLOCKED
       CREATE_GROUP | alice | {'room':'#new','title':'x','usernames':['bob','roomy']} | LIMIT
+      ADD_MEMBERS | alice | {'room':'#open','usernames':[]} | BAD_REQUEST
+      ADD_MEMBERS | alice | {'room':'#open','usernames':['carol','gone']} | NO_SUCH_USER
+      ADD_MEMBERS | alice | {'room':'#over','usernames':['carol']} | NO_SUCH_ROOM
+      ADD_MEMBERS | carol | {'room':'#open','usernames':['carol']} | NOT_A_MEMBER
+      ADD_MEMBERS | mona | {'room':'#open','usernames':['carol']} | FORBIDDEN
+      ADD_MEMBERS | alice | {'room':'#open','usernames':['carol','grim']} | BLOCKED
+      ADD_MEMBERS | alice | {'room':'#open','usernames':['carol','roomy']} | LIMIT
       SET_PRIVATE | alice | {'room':'#open'} | BAD_REQUEST
       SET_PRIVATE | alice | {'room':'#open','private':true} | BAD_REQUEST | 'request_id':'used'
       SET_PRIVATE | alice | {'room':'#no-such','private':true} | NO_SUCH_ROOM
@@ -560,6 +567,14 @@ public final class ErrorTable {
       SET_BOT | alice | {'username':'bob'} | FORBIDDEN
       SET_BOT | operator | {'username':'bob','responsible':'alice','remove':true} | BAD_REQUEST
       SET_BOT | operator | {'username':'gone'} | NO_SUCH_USER
+      ADD_ACCOUNTS | alice | {'room':'#open','everyone':true} | FORBIDDEN
+      ADD_ACCOUNTS | operator | {'room':'#open'} | BAD_REQUEST
+      ADD_ACCOUNTS | operator | {'room':'#open','usernames':['carol'],'everyone':true} | BAD_REQUEST
+      ADD_ACCOUNTS | operator | {'room':'#open','usernames':['carol','no-such']} | NO_SUCH_USER
+      ADD_ACCOUNTS | operator | {'room':'#over','everyone':true} | NO_SUCH_ROOM
+      SET_DEFAULT_ROOM | alice | {'room':'#open'} | FORBIDDEN
+      SET_DEFAULT_ROOM | operator | {} | BAD_REQUEST
+      SET_DEFAULT_ROOM | operator | {'room':'#over'} | NO_SUCH_ROOM
       ALL_ROOMS | alice | {} | FORBIDDEN
       ALL_ROOMS | operator | {'limit':0} | BAD_REQUEST
       REMOVE_ROOM | alice | {'room':'#open'} | FORBIDDEN

@@ -53,6 +53,8 @@ final class EveryRequestAcrossFailoverTest {
           "ALL_INVITE_CODES",
           "ACCOUNTS",
           "GIVE_ROOM",
+          "ADD_ACCOUNTS",
+          "SET_DEFAULT_ROOM",
           "RETENTION",
           "SET_RETENTION",
           "SET_HOLD",

@@ -109,6 +109,7 @@ final class ExternalPaths {
       END_WEBHOOK | DENIED | {'room':'$room','webhook':'0123456789abcdef'}
       WEBHOOKS | DENIED | {'room':'$room'}
       SET_ROLE | DENIED | {'room':'$room','username':'$user','role':'member'}
+      ADD_MEMBERS | DENIED | {'room':'$room','usernames':['$user']}
       SET_ROOM | DENIED | {'room':'$room','title':'x'}
       SET_PRIVATE | DENIED | {'room':'$room','private':true}
       DELETE_ROOM | DENIED | {'room':'$room'}

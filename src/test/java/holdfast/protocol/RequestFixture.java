@@ -35,7 +35,7 @@ record RequestFixture(
   static final Map<String, Integer> EVENTS_OF_OWNER =
       Map.ofEntries(
           Map.entry("ROOM created", 2),
-          Map.entry("ROOM joined", 2),
+          Map.entry("ROOM joined", 3),
           Map.entry("ROOM title", 2),
           Map.entry("ROOM left", 1),
           Map.entry("ROOM invited", 1),
@@ -118,6 +118,10 @@ record RequestFixture(
                 "CREATE_GROUP",
                 "{'room':'%s-g','title':'Two','usernames':['%s']}"
                     .formatted(toMake, leaver.name())),
+            RequestSpec.of(
+                owner,
+                "ADD_MEMBERS",
+                "{'room':'%s','usernames':['%s']}".formatted(toJoin, changer.name())),
             RequestSpec.of(owner, "SET_ROOM", "{'room':'%s','title':'Büro'}".formatted(chatRoom)),
             RequestSpec.of(member, "JOIN_ROOM", in(toJoin)),
             RequestSpec.of(member, "LEAVE_ROOM", in(toLeave)),

@@ -41,6 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class EventAudienceTest {
   private static final int SEEDS = 3;
+
+  /// Further seeds run until every kind of event has occurred. Some kinds are rare.
+  private static final int SEEDS_MAX = 20;
+
   private static final int COMMANDS = 500;
   private static final int MISSED_COMMANDS_MAX = 60;
   private static final String CLUSTER = "3fa9c0120123456789abcdef01234567";
@@ -70,7 +74,8 @@ final class EventAudienceTest {
 
   @Test
   void liveAndReplayedEventsAreEqual() {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    Set<Class<?>> all = Set.copyOf(RecordShape.records(ChatEvent.class));
+    for (long seed = 0; seed < (emitted.equals(all) ? SEEDS : SEEDS_MAX); seed++) {
       try (StoreFixture opened = new StoreFixture(directory.resolve("seed" + seed))) {
         random = new SplittableRandom(seed);
         model = new ChatModel();
@@ -78,10 +83,7 @@ final class EventAudienceTest {
         run(seed);
       }
     }
-    assertEquals(
-        Set.copyOf(RecordShape.records(ChatEvent.class)),
-        emitted,
-        "RandomChat must cause every event");
+    assertEquals(all, emitted, "RandomChat must cause every event");
   }
 
   private void run(long seed) {

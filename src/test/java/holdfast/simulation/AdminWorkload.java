@@ -71,6 +71,26 @@ final class AdminWorkload {
             });
   }
 
+  /// Returns a write that adds accounts to a room, or changes its settings of command version 6.
+  Draft joining(long self) {
+    long room = knownIds.anyRoom(random).orElse(self);
+    List<Long> accounts =
+        List.of(knownIds.anyAccount(random).orElse(self), knownIds.anyAccount(random).orElse(self));
+    int kind = random.nextInt(7);
+    return new Draft(
+        kind < 4 ? 0 : self,
+        "joining",
+        (time, key) ->
+            switch (kind) {
+              case 0, 1 -> new Command.AddAccounts(time, key, room, accounts);
+              case 2, 3 -> new Command.SetDefaultRoom(time, key, room, kind == 3);
+              case 4, 5 -> new Command.AddMembers(time, key, room, accounts);
+              default ->
+                  new Command.SetRoom(
+                      time, key, room, Optional.empty(), Optional.empty(), Optional.of(true));
+            });
+  }
+
   /// @param isMigrated whether the client's server has applied the migration to schema version 3
   /// @param hasAddresses whether it has command version 6, which a claim with an address needs
   Draft next(long self, boolean isMigrated, boolean hasAddresses) {

@@ -406,6 +406,11 @@ final class Client {
             0, "hold", key -> time -> new Command.SetHold(time, key, room.get(), remove));
       }
     }
+    if (made % 15 == 10 && hasVersion(Command.VERSION_1_6)) {
+      AdminWorkload.Draft draft = admin.joining(self);
+      return request(
+          draft.account(), draft.name(), key -> time -> draft.command().apply(time, key));
+    }
     if (made % 15 == 8 && hasVersion(Command.VERSION_1_6)) {
       long other = world.knownIds().anyAccount(random).orElse(self);
       boolean remove = made % 2 == 1;

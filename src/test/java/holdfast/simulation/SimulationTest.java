@@ -41,6 +41,8 @@ final class SimulationTest {
           "ResetPassword",
           "DisableAccount",
           "GiveRoom",
+          "AddAccounts",
+          "SetDefaultRoom",
           "SetInviteCode",
           "SetRegistration",
           "SetRetention",

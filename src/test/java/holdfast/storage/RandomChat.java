@@ -70,7 +70,11 @@ public final class RandomChat {
       case 10 -> members();
       case 11, 36, 37, 38 -> reply(request, conversation(actor));
       case 39 -> flag(request, conversation(actor));
-      case 12, 13 -> new Command.Invite(time, request, roomOf(actor), pick(model.accountIds()));
+      case 13 ->
+          requests % 2 == 0 && model.state().commandVersion() >= Command.VERSION_1_6
+              ? joining(request, actor)
+              : new Command.Invite(time, request, roomOf(actor), pick(model.accountIds()));
+      case 12 -> new Command.Invite(time, request, roomOf(actor), pick(model.accountIds()));
       case 14 -> kick(request, roomOf(actor));
       case 15 ->
           new Command.SetRole(
@@ -106,6 +110,23 @@ public final class RandomChat {
       case 35 -> session(request, actor);
       case 30, 31, 32 -> random.nextInt(3) == 0 ? byOperator() : inviteCode(request, roomOf(actor));
       default -> TestCommands.send(time, request, conversation(actor), text(), Optional.empty());
+    };
+  }
+
+  private Command joining(RequestKey request, long actor) {
+    List<Long> accounts = List.of(pick(model.accountIds()), pick(model.accountIds()));
+    return switch (random.nextInt(4)) {
+      case 0 -> new Command.AddMembers(time, request, roomOf(actor), accounts);
+      case 1 -> new Command.AddAccounts(time, request(0), room(), accounts);
+      case 2 -> new Command.SetDefaultRoom(time, request(0), room(), random.nextInt(4) == 0);
+      default ->
+          new Command.SetRoom(
+              time,
+              request,
+              roomOf(actor),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.of(random.nextBoolean()));
     };
   }
 

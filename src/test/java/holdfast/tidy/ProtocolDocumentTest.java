@@ -73,6 +73,7 @@ final class ProtocolDocumentTest {
           Map.entry("ACCOUNTS", Set.of(OkPayload.Accounts.class)),
           Map.entry("RETENTION", Set.of(OkPayload.Retention.class)),
           Map.entry("PREVIEW_HAND_OVER", Set.of(OkPayload.HandOverPreview.class)),
+          Map.entry("ADD_ACCOUNTS", Set.of(OkPayload.AddedAccounts.class)),
           Map.entry("ALL_ROOMS", Set.of(OkPayload.AllRooms.class)),
           Map.entry("REMOVE_MESSAGES", Set.of(OkPayload.RemovedMessages.class)),
           Map.entry("FILE_USAGE", Set.of(OkPayload.FileUsage.class)),

@@ -74,9 +74,11 @@ final class RandomWrites {
       SET_ROOM {'room':'$room','title':'Title $n','posting':'$posting'}
       JOIN_ROOM {'room':'$room'}
       JOIN_ROOM {'room':'$room'}
+      SET_ROOM {'room':'$room','reserve_all':$flag}
       LEAVE_ROOM {'room':'$room'}
       DELETE_ROOM {'room':'$room'}
       INVITE {'room':'$room','username':'$user'}
+      ADD_MEMBERS {'room':'$room','usernames':['$user']}
       KICK {'room':'$room','username':'$user'}
       BAN {'room':'$room','username':'$user'}
       UNBAN {'room':'$room','username':'$user'}
@@ -104,6 +106,9 @@ final class RandomWrites {
       ISSUE_INVITE_CODE {'invite_code':'$code','room':'$room'}
       GIVE_ROOM {'room':'$room','username':'$user'}
       GIVE_ROOM {'room':'$room','username':'$user'}
+      ADD_ACCOUNTS {'room':'$room','usernames':['$user','$user']}
+      ADD_ACCOUNTS {'room':'$room','everyone':true}
+      SET_DEFAULT_ROOM {'room':'$room','remove':$rarely}
       REMOVE_ROOM {'room':'$room'}
       REMOVE_ACCOUNT {'username':'$user','rooms':['$room'],'messages':$flag}
       DISABLE_ACCOUNT {'username':'$user','successor':'$user'}

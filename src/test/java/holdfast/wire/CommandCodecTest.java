@@ -202,6 +202,10 @@ public class CommandCodecTest {
         new Command.SetSsoExempt(TIME, BY_OPERATOR, 7, false),
         new Command.EraseAccount(TIME, BY_OPERATOR, 7, List.of(3L), true),
         new Command.SetExternal(TIME, BY_OPERATOR, 7, false),
+        new Command.AddAccounts(TIME, BY_OPERATOR, 9, List.of(3L, LARGE_ID)),
+        new Command.SetDefaultRoom(TIME, BY_OPERATOR, 9, false),
+        new Command.AddMembers(TIME, PLAIN, 9, List.of(3L, LARGE_ID)),
+        new Command.SetRoom(TIME, PLAIN, 9, Optional.empty(), Optional.empty(), Optional.of(false)),
         new Command.SetInviteCode(TIME, BY_OPERATOR, new Digest(1, 2), 0, 1, 7, List.of(3L, 4L)),
         new Command.SetReadOnly(TIME, BY_OPERATOR, true));
   }

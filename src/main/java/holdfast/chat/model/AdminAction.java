@@ -44,6 +44,10 @@ public record AdminAction(
     ISSUE_INVITE_CODE,
     END_INVITE_CODE,
     GIVE_ROOM,
+    /// Accounts were added to `room`. `detail` is their number, and `account` is set if it is 1.
+    ADD_MEMBERS,
+    SET_DEFAULT_ROOM,
+    END_DEFAULT_ROOM,
     /// An announcement was sent. `detail` is the beginning of its text.
     ANNOUNCE,
     /// Files were removed. `detail` is their number.

@@ -154,15 +154,32 @@ record EventLines(
           case "private" -> List.of(new ServerLine(by, "MODE", room, "+i"));
           case "public" -> List.of(new ServerLine(by, "MODE", room, "-i"));
           case "role" -> List.of(role(by, event));
+          case "added" ->
+              List.of(
+                  new ServerLine(
+                      shared.name(),
+                      "NOTICE",
+                      room,
+                      event.added()
+                          + " people were added"
+                          + (event.external() ? ", including external ones" : "")));
+          case "all_reserved" ->
+              List.of(
+                  new ServerLine(
+                      shared.name(), "NOTICE", room, "@all is now reserved for moderators"));
+          case "all_allowed" ->
+              List.of(
+                  new ServerLine(shared.name(), "NOTICE", room, "All members can now use @all"));
           default -> List.of();
         };
     Map<String, String> tags =
         new LinkedHashMap<>(event.time().map(EventLines::timeTag).orElse(Map.of()));
-    if (!event.guest()) {
-      tags.put("account", event.by());
+    if (!event.guest() && !event.change().equals("added")) {
+      // A JOIN comes from the new member, even if another has added them.
+      tags.put("account", event.added() > 0 ? event.username() : event.by());
     }
     Stream<ServerLine> notice =
-        event.external()
+        event.external() && event.change().equals("joined")
             ? Stream.of(
                 new ServerLine(shared.name(), "NOTICE", room, event.username() + " is external"))
             : Stream.empty();

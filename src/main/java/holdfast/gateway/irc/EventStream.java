@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -32,6 +33,9 @@ final class EventStream {
   private final IrcClient client;
   private final DeviceCursor deviceCursor;
   private final PrimaryWatch primaryWatch;
+
+  /// The rooms whose members are about to be sent.
+  private final Set<String> namesDue = ConcurrentHashMap.newKeySet();
 
   /// Whether events are delivered. False while the client is still receiving its list of rooms.
   private volatile boolean isOpen;
@@ -249,16 +253,13 @@ final class EventStream {
           }
           // The user joined the room from another of their clients. Send this client the room's
           // topic and member names after the JOIN line.
-          client.sendUnsolicited(
-              0,
-              reply -> {
-                reply.awaitEvents(() -> {});
-                new RoomCommands(reply).topicAndNames(room.room());
-              });
+          sendTopicAndNames(room.room());
         } else if (client.has(Capability.AWAY_NOTIFY)) {
           away = client.shared().profiles().of(room.username()).away();
         }
       }
+      // The members got no JOIN for these accounts.
+      case "added" -> sendTopicAndNames(room.room());
       case "left", "kicked" -> {
         if (isOwn) {
           client.rooms().remove(room.room());
@@ -281,6 +282,19 @@ final class EventStream {
     }
     String source = client.shared().source(room.username());
     return away.map(why -> join(lines, new ServerLine(source, "AWAY", why).encode())).orElse(lines);
+  }
+
+  /// Sends a room's topic and members in the background, unless that is queued already.
+  private void sendTopicAndNames(String room) {
+    if (namesDue.add(room)) {
+      client.sendUnsolicited(
+          0,
+          reply -> {
+            namesDue.remove(room);
+            reply.awaitEvents(() -> {});
+            new RoomCommands(reply).topicAndNames(room);
+          });
+    }
   }
 
   /// Reports a missed invitation that is still open, or the end of a membership. A removal is sent

@@ -25,8 +25,10 @@ final class AdminCommands {
 
   private final NameResolver resolver;
   private final PasswordHasher hasher;
+  private final AdditionRequests additions;
 
-  AdminCommands(NameResolver resolver, PasswordHasher hasher) {
+  AdminCommands(NameResolver resolver, PasswordHasher hasher, AdditionRequests additions) {
+    this.additions = additions;
     this.resolver = resolver;
     this.hasher = hasher;
   }
@@ -113,6 +115,10 @@ final class AdminCommands {
               names.account(give.username()));
       case UserAdmin.SetHold set ->
           new Command.SetHold(
+              UNSTAMPED, key, names.administeredRoom(set.room(), key.account()), set.remove());
+      case UserAdmin.AddAccounts add -> additions.command(add, key);
+      case UserAdmin.SetDefaultRoom set ->
+          new Command.SetDefaultRoom(
               UNSTAMPED, key, names.administeredRoom(set.room(), key.account()), set.remove());
       case UserAdmin.RemoveRoom remove ->
           new Command.RemoveRoom(

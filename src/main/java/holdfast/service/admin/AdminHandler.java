@@ -76,6 +76,7 @@ public final class AdminHandler {
   private final RetentionRequests retention;
   private final DeletionRequests deletions;
   private final HandOverRequests handOvers;
+  private final AdditionRequests additions;
   private final FileRequests storage;
   private final ImportRequests imports;
   private final SecureRandom random = new SecureRandom();
@@ -121,7 +122,8 @@ public final class AdminHandler {
     this.users = new UserRequests(consistency, store.reads(), clients.names(), clients.presence());
     this.writes = writes;
     NameResolver names = new NameResolver(clients.names(), store.reads());
-    this.commands = new AdminCommands(names, hasher);
+    this.additions = new AdditionRequests(writes, consistency, store.reads(), names);
+    this.commands = new AdminCommands(names, hasher, additions);
     this.handOvers = new HandOverRequests(consistency, store.reads(), names);
   }
 
@@ -177,6 +179,7 @@ public final class AdminHandler {
       throws RequestRejectedException, InterruptedException {
     return switch (request) {
       case ClientRequest.Admin admin -> authenticate(connection, admin);
+      case UserAdmin.AddAccounts add -> additions.add(connection, by, add);
       case UserAdmin.Change change ->
           writes.change(connection, change, by, key -> commands.command(change, key));
       case ImportAdmin imported -> imports.handle(connection, imported);

@@ -6,6 +6,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.UserAdmin;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
+import holdfast.chat.DefaultRooms;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.RequestKey;
@@ -46,11 +47,12 @@ final class DeletionRequests {
         request.pattern().startsWith("#") ? request.pattern() : "#" + request.pattern();
     Page<RoomReads.Summary> page =
         reads.run(view -> view.rooms().summaries(by, pattern, request.after(), request.limit()));
+    List<Long> defaults = reads.run(view -> new DefaultRooms(view.joining()).current());
     return new OkPayload.AllRooms(
-        page.items().stream().map(DeletionRequests::state).toList(), page.more());
+        page.items().stream().map(summary -> state(summary, defaults)).toList(), page.more());
   }
 
-  private static OkPayload.RoomState state(RoomReads.Summary summary) {
+  private static OkPayload.RoomState state(RoomReads.Summary summary, List<Long> defaults) {
     return new OkPayload.RoomState(
         summary.room().name(),
         summary.room().isPrivate(),
@@ -59,6 +61,7 @@ final class DeletionRequests {
         accounts(summary.members()),
         summary.messages(),
         summary.lastMessage(),
+        defaults.contains(summary.room().id()),
         summary.deletedMessages(),
         summary.isOnHold());
   }

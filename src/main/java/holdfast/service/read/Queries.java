@@ -610,12 +610,11 @@ public final class Queries {
       RoomOptions options = reads.run(view -> view.rows().roomOptions(row.room().id()));
       boolean isOnHold =
           reads.run(view -> view.rows().isOnHold(ConversationId.room(row.room().id())));
-      boolean isNamedByOwner =
+      Optional<RoomRole> roleIfNamed =
           row.room().name().equals(roomPattern(request.pattern()))
-              && reads
-                  .member(row.room().id(), login.account())
-                  .filter(self -> self.role() == RoomRole.OWNER)
-                  .isPresent();
+              ? reads.member(row.room().id(), login.account()).map(RoomMember::role)
+              : Optional.empty();
+      boolean isNamedByOwner = roleIfNamed.equals(Optional.of(RoomRole.OWNER));
       OkPayload.RoomInfo shown =
           new OkPayload.RoomInfo(
               row.room().name(),
@@ -627,6 +626,11 @@ public final class Queries {
               OkPayload.RoomOptionsInfo.of(options),
               externals.getOrDefault(row.room().id(), 0L),
               options.isArchived() && reads.run(view -> view.rooms().wasReadOnly(row.room().id())),
+              options.reservesAll(),
+              roleIfNamed
+                  .flatMap(role ->
+                      reads.account(login.account()).filter(self -> !options.allowsAll(self, role)))
+                  .isPresent(),
               isNamedByOwner ? reads.run(view -> view.rooms().deletedMessages(row.room().id())) : 0,
               isOnHold,
               isOnHold ? 0 : retentionDays);

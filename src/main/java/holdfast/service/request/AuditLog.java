@@ -148,6 +148,13 @@ public final class AuditLog {
                   .formatted(r.room().map(room -> " for " + room).orElse(""), r.uses(), r.days()));
       case UserAdmin.GiveRoom r ->
           Optional.of("make %s an owner of %s".formatted(r.username(), r.room()));
+      case UserAdmin.AddAccounts r ->
+          Optional.of(
+              "add %s to %s"
+                  .formatted(
+                      r.everyone() ? "everyone" : String.join(" ", r.usernames()), r.room()));
+      case UserAdmin.SetDefaultRoom r ->
+          Optional.of((r.remove() ? "remove default room " : "add default room ") + r.room());
       case UserAdmin.AllRooms r ->
           r.after().isPresent() ? Optional.empty() : Optional.of("list rooms");
       case UserAdmin.SetHold r ->

@@ -230,7 +230,9 @@ public final class WriteCommands {
     return switch (write) {
       case ClientRequest.CreateRoom create ->
           new Command.CreateRoom(UNSTAMPED, key, create.room(), create.topic(), create.isPrivate());
-      case ClientRequest.CreateGroup group -> createGroup(group, login, key);
+      case ClientRequest.CreateGroup group ->
+          new Command.CreateGroup(
+              UNSTAMPED, key, group.room(), group.title(), accounts(group.usernames(), login));
       case ClientRequest.SetRoom set -> setRoom(set, login, key);
       case ClientRequest.JoinRoom join ->
           new Command.JoinRoom(UNSTAMPED, key, names.room(join.room(), login));
@@ -244,6 +246,11 @@ public final class WriteCommands {
         long account = names.account(invite.username(), login);
         yield new Command.Invite(
             UNSTAMPED, key, names.forWrite(key).room(invite.room(), login), account);
+      }
+      case ClientRequest.AddMembers add -> {
+        List<Long> accounts = accounts(add.usernames(), login);
+        yield new Command.AddMembers(
+            UNSTAMPED, key, names.forWrite(key).room(add.room(), login), accounts);
       }
       case ClientRequest.Kick kick -> {
         long account = names.account(kick.username(), login);
@@ -299,20 +306,24 @@ public final class WriteCommands {
     };
   }
 
-  private Command.Write createGroup(ClientRequest.CreateGroup group, Login login, RequestKey key)
-      throws RequestRejectedException {
+  private List<Long> accounts(List<String> usernames, Login login) throws RequestRejectedException {
     List<Long> accounts = new ArrayList<>();
-    for (String username : group.usernames()) {
+    for (String username : usernames) {
       accounts.add(names.account(username, login));
     }
-    return new Command.CreateGroup(UNSTAMPED, key, group.room(), group.title(), accounts);
+    return accounts;
   }
 
   private Command.Write setRoom(ClientRequest.SetRoom set, Login login, RequestKey key)
       throws RequestRejectedException {
     long room = names.forWrite(key).room(set.room(), login);
     return new Command.SetRoom(
-        UNSTAMPED, key, room, set.title(), set.posting().flatMap(RoomOptions.Posting::of));
+        UNSTAMPED,
+        key,
+        room,
+        set.title(),
+        set.posting().flatMap(RoomOptions.Posting::of),
+        set.reserveAll());
   }
 
   private Command.Write pin(String room, long seq, boolean remove, Login login, RequestKey key)

@@ -122,7 +122,7 @@ public final class WriteHandler {
   /// this server has applied it. The disk budget does not apply.
   ///
   /// @param by the administrator's account, or 0 for an operator
-  public OkPayload change(
+  public OkPayload.Written change(
       ClientConnection connection, UserAdmin.Change change, long by, CommandBuilder builder)
       throws RequestRejectedException, InterruptedException {
     long startNanos = System.nanoTime();

@@ -100,9 +100,12 @@ public final class RateLimits {
         "too many names looked up from this address");
   }
 
-  /// Counts an invitation by `account`, or rejects it with RATE_LIMITED.
-  public void onInvitation(long account) throws RequestRejectedException {
-    take(invitations, account, "too many invitations from this account");
+  /// Counts the users whom `account` invites or adds in one request, or rejects it with
+  /// RATE_LIMITED. A rejected request counts nothing, so that its retry can succeed.
+  public void onInvitations(long account, int users) throws RequestRejectedException {
+    long now = System.nanoTime();
+    rejectIfWaiting(
+        invitations.of(account, now).take(users, now), "too many invitations from this account");
   }
 
   /// Counts a change by an administrator, or rejects it with RATE_LIMITED.

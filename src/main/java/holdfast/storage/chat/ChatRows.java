@@ -134,12 +134,17 @@ public final class ChatRows {
   }
 
   public RoomOptions roomOptions(long room) {
+    String reservesAll = Schema.isAtLeast(main, Schema.VERSION_1_6) ? "reserves_all" : "0";
     return main.query(
-            "SELECT title, posting, " + groupColumn(main) + " FROM room_option WHERE room = ?")
+            "SELECT title, posting, %s, %s FROM room_option WHERE room = ?"
+                .formatted(groupColumn(main), reservesAll))
         .with(room)
         .first(row ->
             new RoomOptions(
-                row.getString(1), RoomOptions.Posting.valueOf(row.getString(2)), row.getBoolean(3)))
+                row.getString(1),
+                RoomOptions.Posting.valueOf(row.getString(2)),
+                row.getBoolean(3),
+                row.getBoolean(4)))
         .orElse(RoomOptions.DEFAULT);
   }
 

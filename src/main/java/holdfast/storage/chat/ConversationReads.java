@@ -236,8 +236,8 @@ public final class ConversationReads {
   }
 
   /// An entry in an account's list of conversations. `sortKey` is the id of the last message. For a
-  /// room without messages, it is the id of the command by which the account joined. No two entries
-  /// have the same `sortKey`.
+  /// room without messages, it is the id of the command by which the account joined. Only such
+  /// rooms can have the same `sortKey`, and they stay in the order of their ids.
   private record Entry(ConversationId conversation, long sortKey, long lastSeq, long readSeq) {
     long unread() {
       return Math.max(0, lastSeq - readSeq);

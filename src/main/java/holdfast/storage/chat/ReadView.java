@@ -51,6 +51,10 @@ public final class ReadView {
     return new OwnershipRows(main);
   }
 
+  public JoiningRows joining() {
+    return new JoiningRows(main);
+  }
+
   public FileRows files() {
     return new FileRows(main);
   }

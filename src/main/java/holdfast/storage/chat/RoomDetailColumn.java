@@ -3,8 +3,10 @@ package holdfast.storage.chat;
 import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.RoomChangeDetail;
 import holdfast.chat.RoomChangeDetail.AccountDeleted;
+import holdfast.chat.RoomChangeDetail.Added;
 import holdfast.chat.RoomChangeDetail.Banned;
 import holdfast.chat.RoomChangeDetail.External;
+import holdfast.chat.RoomChangeDetail.NewMembers;
 import holdfast.chat.RoomChangeDetail.NewPosting;
 import holdfast.chat.RoomChangeDetail.NewRole;
 import holdfast.chat.RoomChangeDetail.NewTitle;
@@ -23,6 +25,8 @@ import java.util.Optional;
 final class RoomDetailColumn {
   private static final String BANNED = "BANNED";
   private static final String EXTERNAL = "EXTERNAL";
+  private static final String ADDED = "ADDED";
+  private static final String IN_BULK = "BULK";
   private static final String ACCOUNT_DELETED = "GONE";
   private static final String ROOM_DELETED = "DELETED";
 
@@ -42,6 +46,10 @@ final class RoomDetailColumn {
       case Reason(String text) -> REASON_PREFIX + text;
       case Banned() -> BANNED;
       case External() -> EXTERNAL;
+      case Added(boolean isExternal, boolean inBulk) ->
+          (inBulk ? IN_BULK : ADDED) + (isExternal ? " " + EXTERNAL : "");
+      case NewMembers(int count, boolean hasExternal) ->
+          count + (hasExternal ? " " + EXTERNAL : "");
       case AccountDeleted() -> ACCOUNT_DELETED;
       case RoomDeleted() -> ROOM_DELETED;
     };
@@ -56,12 +64,29 @@ final class RoomDetailColumn {
           case TOPIC -> Optional.of(new NewTopic(text));
           case TITLE -> Optional.of(new NewTitle(text));
           case POSTING -> Posting.of(text).map(NewPosting::new);
-          case PINNED, UNPINNED -> seq(text).map(PinnedMessage::new);
+          case PINNED, UNPINNED -> number(text).map(PinnedMessage::new);
           case LEFT, KICKED -> departure(change, text);
-          case JOINED -> text.equals(EXTERNAL) ? Optional.of(new External()) : Optional.empty();
-          case CREATED, INVITED, UNINVITED, PRIVATE, PUBLIC, CLOSED -> Optional.empty();
+          case JOINED -> arrival(text);
+          case ADDED ->
+              number(firstWord(text))
+                  .map(count -> new NewMembers(count.intValue(), text.endsWith(EXTERNAL)));
+          case CREATED, INVITED, UNINVITED, PRIVATE, PUBLIC, CLOSED, ALL_RESERVED, ALL_ALLOWED ->
+              Optional.empty();
         };
     return detail.orElseGet(None::new);
+  }
+
+  private static Optional<RoomChangeDetail> arrival(String text) {
+    return switch (firstWord(text)) {
+      case EXTERNAL -> Optional.of(new External());
+      case ADDED -> Optional.of(new Added(text.endsWith(EXTERNAL), false));
+      case IN_BULK -> Optional.of(new Added(text.endsWith(EXTERNAL), true));
+      default -> Optional.empty();
+    };
+  }
+
+  private static String firstWord(String text) {
+    return text.split(" ", 2)[0];
   }
 
   private static Optional<RoomChangeDetail> departure(RoomChange change, String text) {
@@ -79,7 +104,7 @@ final class RoomDetailColumn {
     return Arrays.stream(RoomRole.values()).filter(role -> role.name().equals(text)).findFirst();
   }
 
-  private static Optional<Long> seq(String text) {
+  private static Optional<Long> number(String text) {
     try {
       return Optional.of(Long.parseLong(text));
     } catch (NumberFormatException _) {

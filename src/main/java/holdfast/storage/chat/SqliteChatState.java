@@ -83,6 +83,7 @@ public final class SqliteChatState implements ChatState {
   private final FileRows files;
   private final OwnershipRows ownership;
   private final FormerNameRows formerNames;
+  private final JoiningRows joining;
   private final ReplyIndex replies;
 
   private final RowCache<Long, Account> accounts;
@@ -106,6 +107,7 @@ public final class SqliteChatState implements ChatState {
     files = new FileRows(main);
     ownership = new OwnershipRows(main);
     formerNames = new FormerNameRows(main);
+    joining = new JoiningRows(main);
     replies = new ReplyIndex(main);
     accounts = new RowCache<>(ACCOUNTS_MAX, rows::account);
     names = new RowCache<>(NAMES_MAX, name -> rows.accountNamed(name).map(Account::id));
@@ -277,8 +279,7 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public Optional<Long> firstAccount() {
-    return main.query("SELECT id FROM account WHERE password_hash <> '' ORDER BY id LIMIT 1")
-        .first(row -> row.getLong(1));
+    return joining.firstAccount();
   }
 
   @Override
@@ -854,6 +855,9 @@ public final class SqliteChatState implements ChatState {
     if (options.isGroup()) {
       main.query("UPDATE room_option SET is_group = 1 WHERE room = ?").with(room).update();
     }
+    if (options.reservesAll()) {
+      main.query("UPDATE room_option SET reserves_all = 1 WHERE room = ?").with(room).update();
+    }
   }
 
   @Override
@@ -1123,6 +1127,13 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public void setJoinedSeq(long room, long account, long seq) {
+    updateOneRow(
+        main.query("UPDATE room_member SET joined_seq = ? WHERE room = ? AND account = ?")
+            .with(seq, room, account));
+  }
+
+  @Override
   public void removeMember(long room, long account) {
     members.invalidate(new MemberKey(room, account));
     updateOneRow(
@@ -1166,18 +1177,12 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public List<Long> owners(long room) {
-    return main.query(
-            "SELECT account FROM room_member WHERE room = ? AND role = ? ORDER BY +account")
-        .with(room, ChatRows.codeOf(RoomRole.OWNER))
-        .list(row -> row.getLong(1));
+    return joining.owners(room);
   }
 
   @Override
   public Optional<Long> creatorOf(long room) {
-    return main.query(
-            "SELECT account FROM room_event WHERE id = ?1 AND room = ?1 AND change = 'CREATED'")
-        .with(room)
-        .first(row -> row.getLong(1));
+    return joining.creatorOf(room);
   }
 
   @Override
@@ -1219,7 +1224,7 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public int roomCount(long account) {
-    return count("SELECT count(*) FROM room_member WHERE account = ?", account);
+    return joining.roomCount(account);
   }
 
   // ---- messages and imports

@@ -3,6 +3,7 @@ package holdfast.storage.index;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.ExpiredPrefix;
 import holdfast.storage.index.Memtable.Run;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,6 +21,9 @@ public final class IndexRows {
 
   /// Whether any message has expired, once known. It saves a query for each conversation in a list.
   private Optional<Boolean> hasExpired = Optional.empty();
+
+  /// Whether the schema has `room_member.joined_seq`, once known.
+  private Optional<Boolean> hasJoinedSeqs = Optional.empty();
 
   /// The newest message of a conversation.
   public record Head(long lastSeq, long lastId) {}
@@ -69,10 +73,28 @@ public final class IndexRows {
         : ExpiredPrefix.NONE;
   }
 
-  /// Returns the account's read position, or 0 if there is none. Expired messages count as read.
-  /// Otherwise the result would depend on whether this index has seen their senders.
+  /// Returns the account's read position, or 0 if there is none. What was written in a room before
+  /// the account joined counts as read. So do expired messages: otherwise the result would depend
+  /// on whether this index has seen their senders.
   public long readSeq(long account, ConversationId conversation) {
-    return Math.max(indexedReadSeq(account, conversation), expired(conversation).seq());
+    long floor = Math.max(joinedSeq(account, conversation), expired(conversation).seq());
+    return Math.max(indexedReadSeq(account, conversation), floor);
+  }
+
+  /// See `ChatState.setJoinedSeq`.
+  private long joinedSeq(long account, ConversationId conversation) {
+    if (!conversation.isRoom()) {
+      return 0;
+    }
+    if (hasJoinedSeqs.isEmpty()) {
+      hasJoinedSeqs = Optional.of(Schema.isAtLeast(main, Schema.VERSION_1_6));
+    }
+    return hasJoinedSeqs.get()
+        ? main.query("SELECT joined_seq FROM room_member WHERE room = ? AND account = ?")
+            .with(conversation.roomId(), account)
+            .first(row -> row.getLong(1))
+            .orElse(0L)
+        : 0;
   }
 
   private long indexedReadSeq(long account, ConversationId conversation) {

@@ -256,6 +256,9 @@ final class SchemaSteps {
               // See ChatState.setBotPasswordIssuer.
               new Column("account", "password_issuer", "INTEGER", "0"),
               new Column("room", "on_hold", "INTEGER", "0"),
+              // See ChatState.setJoinedSeq.
+              new Column("room_member", "joined_seq", "INTEGER", "0"),
+              new Column("room_option", "reserves_all", "INTEGER", "0"),
               // See InviteCode. The ids are separated by spaces.
               new Column("invite_code", "external_rooms", "TEXT", "''")),
           """

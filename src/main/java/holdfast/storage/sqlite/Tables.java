@@ -80,7 +80,7 @@ public final class Tables {
         id name topic private closed:time members pins archiver:kept keeper:kept keeper_role
         guests_only on_hold
       room_member | MUTABLE | 1 | ChatLimits.roomMembersMax per room
-        room:kept account:kept role joined
+        room:kept account:kept role joined joined_seq
       invitation | MUTABLE | 1 | ChatLimits.invitationsMax per room
         room:of_room account:of_account
       invite_code | MUTABLE | 1 | InviteRules.CODES_MAX valid ones per room
@@ -105,7 +105,7 @@ public final class Tables {
       admin_action | MUTABLE | 2 | grows with audited actions, until they expire; see AdminAction
         id time:time by:kept kind account:kept room:kept detail
       room_option | MUTABLE | 2 | one per room
-        room:kept title posting is_group
+        room:kept title posting is_group reserves_all
       webhook | MUTABLE | 1 | WebhookRules.WEBHOOKS_MAX per room
         high low room:of_room account:kept by:kept used:time
       import_item | MUTABLE | 2 | grows with imported accounts and conversations

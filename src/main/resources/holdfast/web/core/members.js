@@ -9,12 +9,12 @@
  * @param {Protocol.Events['ROOM']} event
  * @returns {Readers}
  */
-export function withMemberChange({ members, invited }, { change, username, role = 'member', guest }) {
+export function withMemberChange({ members, invited }, { change, username, role = 'member', guest, added }) {
   const otherInvited = invited.filter(name => name !== username);
   switch (change) {
     case 'joined': {
       const isListed = members.some(one => one.username === username);
-      const all = isListed ? members : [...members, { username, role, online: true, guest }];
+      const all = isListed ? members : [...members, { username, role, online: !added, guest }];
       return { members: all, invited: otherInvited };
     }
     case 'left':

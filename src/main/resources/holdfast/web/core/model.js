@@ -111,7 +111,8 @@ export function opened(name, visit) {
     unreadSince: null,
     // True if the user chose "Mark as unread" since opening this conversation. Reading then does not clear the mark.
     keepsMark: false,
-    /** @type {{ topic: string, private: boolean, role: string | null, memberCount: number, external?: boolean }} */
+    /** @type {{ topic: string, private: boolean, role: string | null, memberCount: number, external?: boolean,
+     *   reservesAll?: boolean, isAllDenied?: boolean }} */
     room: null,
     /** @type {Protocol.MemberInfo[]} All members, once something needs them. */
     members: null,

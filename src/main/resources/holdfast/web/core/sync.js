@@ -22,7 +22,7 @@ const PRESENCE_DELAY_MS = 1_000;
 const PRESENCE_BATCH = 20; // Requests that are sent together.
 const TYPING_SHOWN_MS = 6_000;
 
-const MEMBER_CHANGES = new Set(['created', 'joined', 'invited', 'left', 'kicked', 'closed']);
+const MEMBER_CHANGES = new Set(['created', 'joined', 'added', 'invited', 'left', 'kicked', 'closed']);
 
 // Keeps the local state in sync with the servers, using reads and events.
 export class Sync {

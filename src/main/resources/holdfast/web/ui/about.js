@@ -170,6 +170,7 @@ function Title({ name }) {
 
 function Posting({ name }) {
   const posting = useChat(state => conversationOf(state, name)?.posting);
+  const reservesAll = useChat(state => state.open?.room?.reservesAll ?? false);
   const restore = async () => {
     const { rooms } = await client.request('ROOMS', { pattern: name, limit: 1 }, { read: 'linearizable' });
     const restored = rooms[0]?.was_read_only ? 'moderators' : 'members';
@@ -180,6 +181,8 @@ function Posting({ name }) {
     <section>
       <${Switch} label="Read-only" hint="Only moderators can post. Everyone can react."
         checked=${posting === 'moderators'} change=${on => setRoom(name, { posting: on ? 'moderators' : 'members' })} disabled=${posting === 'nobody'} />
+      <${Switch} label="Reserve @all" hint="Only moderators can notify the whole room." checked=${reservesAll}
+        change=${on => setRoom(name, { reserve_all: on })} />
       <${Switch} label="Archived" hint="Nobody can post. The history stays visible." checked=${posting === 'nobody'} change=${archive} />
     </section>`;
 }

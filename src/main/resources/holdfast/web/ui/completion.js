@@ -19,7 +19,7 @@ const SMILEY = /^(-(?!1).*|(.)\2*)?$/iu; // What follows the colon in :-P, :D or
 /** Returns the candidates for a mention: recent senders, loaded room members, and direct message partners. */
 function people() {
   const { open, conversations, me, profiles } = client.state;
-  const mayNotifyAll = open && isRoom(open.name) && profiles[me]?.kind !== 'external';
+  const mayNotifyAll = open && isRoom(open.name) && profiles[me]?.kind !== 'external' && !open.room?.isAllDenied;
   const known = [
     ...(open?.messages ?? []).map(one => one.sender).reverse(),
     ...(open?.members ?? []).map(one => one.username),

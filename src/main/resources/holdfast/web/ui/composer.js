@@ -8,6 +8,7 @@ import { firstUnreadSeq } from '../core/unread.js';
 import { editOf, isDraft, unsentIn } from '../core/unsent.js';
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
 import { client, isRoom, senderName, title, useChat } from './client.js';
+import { askAboutAll } from './all-mention.js';
 import { Completion, complete } from './completion.js';
 import { askToConfirm } from './confirm.js';
 import { EmojiPicker } from './emoji.js';
@@ -198,6 +199,8 @@ function MessageBox({ writing: { name, root, box: id, messages, editLast, action
     const revealing = attached.items.filter(item => item.prepared?.isUnchanged);
     if (COMMAND.test(text) && !(await askToSend(name, text))) return;
     if (revealing.length > 0 && !(await askToReveal(revealing))) return;
+    const answer = askAboutAll(name, text);
+    if (answer && !(await answer)) return;
     const draft = { key, revealed: revealing.map(item => item.id) };
     const options = { replyTo: replyTo ?? root, isBroadcast, to: name, inThread: root !== null, draft };
     client.send(withEmoji(text.trimEnd()), options);

@@ -19,7 +19,8 @@ import { folded } from './folding.js';
 import { shortTime, relativeTime } from './time.js';
 
 const FILTER_FROM = 12; // A filter field is shown from this many members on.
-const SHOWN_STEP = 100; // Members that are shown at first, and that "Show more" adds.
+const SHOWN_FIRST = 20; // Members that are shown at first: a screenful, so that the panel opens quickly.
+const SHOWN_STEP = 100; // Members that "Show more" adds.
 const REFRESH_MS = 15_000; // Polling interval. Servers do not push the presence of room members.
 const REFRESH_MS_PER_MEMBER = 30; // A large room is polled less often.
 const CODE_LENGTH = 16; // 32 letters to choose from: 80 bits.
@@ -45,7 +46,7 @@ export function Members({ open: { name, members, room } }) {
 
 function MemberList({ name, members, myRole }) {
   const [text, setText] = useState('');
-  const [shownMax, setShownMax] = useState(SHOWN_STEP);
+  const [shownMax, setShownMax] = useState(SHOWN_FIRST);
   const word = folded(text).trim();
   useChat(state => word && state.profiles);
   useEffect(() => loadRealNames(word, shownMax + 1), [word, shownMax]);
@@ -126,6 +127,21 @@ export function Invite({ name, isOwner, memberCount, invited }) {
               onClick=${() => withdraw(username)}>Withdraw</button></li>`)}
         </ul>`}
       ${isOwner && html`<${InviteLinks} name=${name} memberCount=${memberCount} />`}
+    </section>
+    ${isOwner && !client.state.isGuest && html`<${AddMember} name=${name} />`}`;
+}
+
+function AddMember({ name }) {
+  const add = username =>
+    attempt(
+      client
+        .request('ADD_MEMBERS', { room: name, usernames: [username] }, { write: true })
+        .then(() => toast(`${username} is a member.`)),
+    );
+  return html`
+    <section>
+      <h3>Add without an invitation</h3>
+      <${PersonForm} label="Name to add" action="Add member" run=${add} />
     </section>`;
 }
 

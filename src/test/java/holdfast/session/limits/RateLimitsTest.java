@@ -52,7 +52,14 @@ final class RateLimitsTest {
 
   @Test
   void invitationsOfOneAccountAreLimited() throws Exception {
-    assertLimited(() -> limits.onInvitation(7));
-    limits.onInvitation(8);
+    assertLimited(() -> limits.onInvitations(7, 1));
+    limits.onInvitations(8, 1);
+  }
+
+  @Test
+  void rejectedRequestForSeveralUsersCountsNothing() throws Exception {
+    limits.onInvitations(7, 90);
+    assertThrows(RequestRejectedException.class, () -> limits.onInvitations(7, 40));
+    limits.onInvitations(7, 10);
   }
 }

@@ -80,7 +80,8 @@ public final class ChatModel {
               && !state.isBlocked(read.account(), account);
       case ChatEvent.RoomChanged changed ->
           changed.account() == account
-              || isShared(ConversationId.room(changed.room()), account, event);
+              || (!changed.detail().isForMemberOnly()
+                  && isShared(ConversationId.room(changed.room()), account, event));
       case ChatEvent.Announced _ -> true;
       case ChatEvent.TokensRevoked _ -> false;
     };

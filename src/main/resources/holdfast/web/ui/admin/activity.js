@@ -24,6 +24,9 @@ const MESSAGES = {
   end_external: ({ username }) => `made ${username} an ordinary account`,
   end_invite_code: () => 'withdrew an invitation',
   give_room: ({ username, room }) => `made ${username} an owner of ${room ?? 'a private room'}`,
+  add_members: ({ username, room, detail }) => `added ${username ?? `${detail} people`} to ${room ?? 'a private room'}`,
+  set_default_room: ({ room }) => `made ${room ?? 'a room that is now private'} a default room`,
+  end_default_room: ({ room }) => `removed ${room ?? 'a room that is now private'} from the default rooms`,
   promote_owner: ({ username, room }) => `handed ${room ?? 'a private room'} over to ${username}`,
   delete_room: ({ room, detail }) =>
     `deleted ${room ?? 'a private room'}${detail ? ` with ${count(Number(detail), 'message')}, counting deleted ones` : ''}`,

@@ -3,23 +3,25 @@
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, errorMessage } from '../client.js';
 import { closeDialog, openDialog, toast } from '../layers.js';
-import { attempt } from '../message.js';
 import { askToReauthenticate } from '../sso.js';
 
 /**
  * Sends an administrative change, asking for the password if the servers require it, and shows any error. Resolves to
  * true on success.
  */
-export async function change(type, payload) {
+export const change = async (type, payload) => (await responseTo(type, payload)) !== null;
+
+/** Like `change`, but resolves to the response, or to null on failure. */
+export async function responseTo(type, payload) {
   const write = () => client.request(type, payload, { write: true });
+  const report = error => (toast(errorMessage(error)), null);
   try {
-    await write();
-    return true;
+    return await write();
   } catch (error) {
-    if (error.code !== 'SIGN_IN_AGAIN') toast(errorMessage(error));
-    else if (client.state.isSso) askToReauthenticate();
-    else return (await confirmPassword()) && attempt(write());
-    return false;
+    if (error.code !== 'SIGN_IN_AGAIN') return report(error);
+    if (client.state.isSso) askToReauthenticate();
+    else if (await confirmPassword()) return write().catch(report);
+    return null;
   }
 }
 

@@ -56,7 +56,7 @@ export function ExternalAccess({ account: { username, kind, guest, webhooks = []
   const run = () => change('SET_EXTERNAL', { username, remove: isExternal }).then(onChanged);
   const question = isExternal
     ? `${username} can then find everybody, and read every public room.`
-    : `${username} leaves #general, stops owning rooms, and then sees only their other rooms and the people in them.` +
+    : `${username} leaves #general and the default rooms, stops owning rooms, and then sees only their other rooms and the people in them.` +
       (webhooks.length > 0 ? ` This stops ${count(webhooks.length, 'webhook')} for good.` : '');
   return html`
     <section>

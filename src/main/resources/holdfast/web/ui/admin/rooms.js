@@ -1,4 +1,4 @@
-// Administration: rooms and their owners.
+// Administration: rooms, and their owners and members.
 
 import { html } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
@@ -12,6 +12,7 @@ import { RoomSummary } from '../rooms.js';
 import { usePages, useRequest } from '../panel.js';
 import { count } from '../parts.js';
 import { change } from './change.js';
+import { AddPeople, DefaultRoom } from './joining.js';
 
 export const Rooms = ({ item }) => (item ? html`<${Room} name=${'#' + item} />` : html`<${AllRooms} />`);
 
@@ -30,7 +31,7 @@ function AllRooms() {
 }
 
 function Room({ name }) {
-  const [found] = useRequest('ROOMS', { pattern: name, limit: 1 });
+  const [found, , reload] = useRequest('ROOMS', { pattern: name, limit: 1 });
   const room = found?.rooms[0];
   if (!room) return found && html`<p class="hint">There is no room ${name}.</p>`;
   const give = username => change('GIVE_ROOM', { room: name, username });
@@ -44,12 +45,15 @@ function Room({ name }) {
     return isDone;
   };
   return html`
+    <h2 class="visually-hidden">Room ${name}</h2>
     <div class="choice who"><${RoomSummary} room=${room} /></div>
     <section>
       <h3>Settings</h3>
       <p class="hint">Owners can change the title, make the room read-only, archive it, and remove members.</p>
       <${ConfirmButton} label="Manage as an owner" question="You become an owner of ${room.title ?? name}. Its members can see that." run=${takeOver} />
+      ${!room.private && html`<${DefaultRoom} key=${name} name=${name} />`}
     </section>
+    <${AddPeople} key=${name} name=${name} onAdded=${reload} />
     <section><h3>Add an owner</h3><${PersonForm} label="Name of the new owner" action="Add" run=${addOwner} /></section>
     ${!room.private && html`<${DeleteRoom} name=${name} />`}`;
 }
