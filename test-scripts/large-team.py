@@ -31,6 +31,7 @@ RATIO_MAX = 1.5
 COST_MS_MAX = 100
 ADDITION_MS_MAX = 1000
 SAMPLES = 7
+RENAME_MS_MAX = 1000
 SLOW_SAMPLES = 3
 QUICK_SAMPLES = 100
 PASSWORD = "measure twice, cut once"
@@ -522,12 +523,67 @@ def measure_commands(table, teams):
 
 
 # In this order, because the commands delete the data.
+def import_veteran(team):
+    """Imports the account `veteran`, with as many messages of its own as the large room has."""
+    export = team.cluster.directory / "veteran.jsonl"
+    channels = [{"name": "diary", "roles": "channel_user"}]
+    post = {"team": "v", "channel": "diary", "user": "veteran", "message": "done"}
+    lines = [
+        ("version", 1),
+        ("team", {"name": "v", "display_name": "V", "type": "O", "allow_open_invite": True}),
+        ("channel", {"team": "v", "name": "diary", "display_name": "diary", "type": "O"}),
+        ("user", {"username": "veteran", "teams": [{"name": "v", "channels": channels}]}),
+        *(("post", {**post, "create_at": 1_700_000_000_000 + 1000 * n}) for n in range(team.messages)),
+    ]
+    export.write_text("".join(json.dumps({"type": kind, kind: value}) + "\n" for kind, value in lines))
+    options = ["--owner", "ann", "--yes", "--allow-open-registration"]
+    team.cluster.run("import", str(export), "--folder", f"{export}.work", *options)
+    team.cluster.await_search_index()
+
+
+def rename_times(team, kind, field, old, new):
+    """Returns the time of a rename, and the longest SEND of another user meanwhile. Renames it back."""
+    with ExitStack() as stack:
+        ann = stack.enter_context(closing(Connection(team.cluster.port)))
+        ann.ask("LOGIN", {"username": "ann", "password": PASSWORD})
+        bob = stack.enter_context(closing(team.connect("bob")[0]))
+
+        def send():
+            bob.ask("SEND", {"to": "@bob", "text": "hi"})
+
+        send()
+        pool = stack.enter_context(ThreadPoolExecutor())
+        rename = pool.submit(elapsed_ms, lambda: ann.ask(kind, {field: old, "name": new}))
+        longest = elapsed_ms(send)
+        while not rename.done():
+            longest = max(longest, elapsed_ms(send))
+        ann.ask(kind, {field: new, "name": old})
+    return rename.result(), longest
+
+
+def measure_renames(table, teams):
+    """A rename may take a second, and delay another user's SEND by 100 ms."""
+    for team in teams:
+        import_veteran(team)
+        team.cluster.run("user", "admin", "ann")
+        team.cluster.run("user", "owner", "#big", "ann")
+    table.heading("renaming, ms of one run")
+    for name, *rename in (
+        ("an account with as many messages as #big", "RENAME_ACCOUNT", "username", "veteran", "elder"),
+        ("#big", "RENAME_ROOM", "room", "#big", "#huge"),
+    ):
+        times, longest = zip(*(rename_times(team, *rename) for team in teams), strict=True)
+        table.row(name, *times, limit=RENAME_MS_MAX)
+        table.row("  the longest SEND meanwhile", *longest, limit=COST_MS_MAX)
+
+
 PARTS = {
     "web": measure_web_client,
     "terminal": measure_terminal_clients,
     "requests": measure_requests,
     "addition": measure_addition,
     "commands": measure_commands,
+    "renaming": measure_renames,
 }
 
 

@@ -14,7 +14,7 @@ const { searchEmoji, withEmoji } = await import('../../../main/resources/holdfas
 await (await import('../../../main/resources/holdfast/web/ui/markdown.js')).loadParser();
 
 const flat = parts => [parts].flat(Infinity);
-const links = (text, notified) => flat(formatted(text, 'cat', notified, name => (name === '#town' ? name : null))).filter(part => part.markup?.startsWith('<a')).map(part => part.values.find(value => /^(#|http|mailto)/.test(value)));
+const links = (text, notified) => flat(formatted(text, 'cat', notified, name => name === '#town')).filter(part => part.markup?.startsWith('<a')).map(part => part.values.find(value => /^(#|http|mailto)/.test(value)));
 
 // Measures CPU time, which reveals regex backtracking and, unlike wall-clock time, is not affected by other processes.
 const cpuMs = () => process.cpuUsage().user / 1000;
@@ -100,8 +100,8 @@ test('a group is named after its other members', () => {
 test('every legal name has an address and a link', () => {
   for (const name of ['#search', '#join', '#claim', '#ticket', '#2', '#a-', '@search'])
     for (const part of [null, 12, 'about']) assert.equal(parseAddress(conversationAddress(name, part)).name, name);
-  const [link] = flat(formatted('#A-', 'cat', {}, name => (name === '#a-' ? 'Plans' : null)));
-  assert.deepEqual(link.values, ['#/a-', '#a-', '#Plans']);
+  const [link] = flat(formatted('#A-', 'cat', {}, name => name === '#a-'));
+  assert.deepEqual(link.values, ['#/a-', '#A-']);
 });
 
 test('HTML in a message is treated as text', () => {

@@ -771,6 +771,14 @@ public sealed interface ClientRequest {
     }
   }
 
+  /// Gives a room another name. The old one stays an alias.
+  record RenameRoom(RequestHeader header, String room, String name) implements RoomWrite {
+    public RenameRoom {
+      room = Rules.room("room", room);
+      name = Rules.room("name", name);
+    }
+  }
+
   /// Sets whether joining the room requires an invitation.
   record SetPrivate(RequestHeader header, String room, @JsonProperty("private") boolean isPrivate)
       implements RoomWrite {

@@ -622,6 +622,29 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean broadcast,
       Optional<ThreadInfo> thread,
       @JsonInclude(NON_EMPTY) List<String> mentions) {
+    public HistoryMessage withSender(String name) {
+      return new HistoryMessage(
+          seq,
+          name,
+          text,
+          time,
+          edited,
+          deleted,
+          replyTo,
+          reactions,
+          requestId,
+          senderDeleted,
+          guest,
+          notice,
+          files,
+          all,
+          root,
+          notifies,
+          broadcast,
+          thread,
+          mentions);
+    }
+
     /// The text of a deleted message is written as `null`.
     @JsonGetter("text")
     @JsonInclude(ALWAYS)
@@ -887,6 +910,7 @@ public sealed interface OkPayload {
   /// @param deletedMessages the number of tombstones; only for an owner who asks for this room by
   ///   name
   /// @param retentionDays the age at which its messages are deleted, or 0 if they are kept
+  /// @param instance tells this room from earlier ones with the requested name, if there were any
   record RoomInfo(
       String room,
       String topic,
@@ -901,7 +925,8 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean allDenied,
       @JsonInclude(NON_DEFAULT) long deletedMessages,
       @JsonInclude(NON_DEFAULT) boolean onHold,
-      @JsonInclude(NON_DEFAULT) long retentionDays) {
+      @JsonInclude(NON_DEFAULT) long retentionDays,
+      Optional<String> instance) {
     public RoomInfo(
         String room,
         String topic,
@@ -912,7 +937,7 @@ public sealed interface OkPayload {
         RoomOptionsInfo options) {
       this(
           room, topic, isPrivate, members, member, invited, options, 0, false, false, false, 0,
-          false, 0);
+          false, 0, Optional.empty());
     }
 
     /// Returns the room's title, restrictions and topic as one string, for clients that can show

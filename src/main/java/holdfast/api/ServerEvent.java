@@ -180,6 +180,10 @@ public sealed interface ServerEvent {
       String cursor)
       implements ServerEvent, Resumable {}
 
+  /// An account or a room was renamed. Both names begin with `@` or `#`. Replayed events have the
+  /// current names, even those that come before this one.
+  record Renamed(String oldName, String name, String cursor) implements ServerEvent, Resumable {}
+
   /// An operator's announcement to all accounts.
   record Announcement(String text, long time, String cursor) implements ServerEvent, Resumable {}
 

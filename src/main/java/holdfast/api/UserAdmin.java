@@ -197,6 +197,23 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
+  /// Gives an account another name. The old one stays an alias.
+  record RenameAccount(RequestHeader header, String username, String name)
+      implements Change, Delegated {
+    public RenameAccount {
+      username = Rules.account("username", username);
+      name = Rules.newAccount("name", name);
+    }
+  }
+
+  /// Renames a room like [ClientRequest.RenameRoom], for an operator.
+  record RenameAnyRoom(RequestHeader header, String room, String name) implements Change {
+    public RenameAnyRoom {
+      room = Rules.room("room", room);
+      name = Rules.room("name", name);
+    }
+  }
+
   /// Limits an account to its rooms, or makes it ordinary again with `remove`.
   record SetExternal(
       RequestHeader header, String username, @JsonProperty(defaultValue = "false") boolean remove)

@@ -50,6 +50,7 @@ final class AccountRules {
   private final SessionLimits sessions;
   private final HandOverRules handOvers;
   private final BotRules bots;
+  private final NameRules names;
 
   AccountRules(
       ChatState state,
@@ -67,6 +68,7 @@ final class AccountRules {
     this.sessions = new SessionLimits(state);
     this.handOvers = new HandOverRules(state, limits, members);
     this.bots = new BotRules(state);
+    this.names = new NameRules(state);
   }
 
   void onVersionRaised() {
@@ -260,7 +262,9 @@ final class AccountRules {
             .filter(found -> found.isGuest() && found.username().equals(register.username()));
     long account = guest.map(Account::id).orElse(change.id());
     Optional<Outcome> rejection =
-        (guest.isPresent() ? Optional.<Outcome>empty() : checkNameFree(change, register.username()))
+        (guest.isPresent()
+                ? Optional.<Outcome>empty()
+                : names.checkUsername(change, register.username()))
             .or(() -> invites.checkRegistration(change, account, register.inviteCode()));
     if (rejection.isPresent()) {
       return rejection.get();
@@ -294,7 +298,7 @@ final class AccountRules {
   }
 
   private Outcome registerIdentity(ChatChange change, Command.SsoRegister register) {
-    Optional<Outcome> taken = checkNameFree(change, register.username());
+    Optional<Outcome> taken = names.checkUsername(change, register.username());
     if (taken.isPresent()) {
       return taken.get();
     }
@@ -332,7 +336,7 @@ final class AccountRules {
     if (invites.registration() != Registration.GUESTS) {
       return change.reject(RejectionCode.FORBIDDEN, Registration.NO_GUESTS);
     }
-    Optional<Outcome> taken = checkNameFree(change, enter.username());
+    Optional<Outcome> taken = names.checkUsername(change, enter.username());
     if (taken.isPresent()) {
       return taken.get();
     }
@@ -349,7 +353,8 @@ final class AccountRules {
   /// Creates an account on behalf of an operator, even if registration is closed.
   Outcome create(ChatChange change, Command.CreateAccount create) {
     Optional<Outcome> rejection =
-        checkNameFree(change, create.username())
+        names
+            .checkUsername(change, create.username())
             .or(() -> bots.checkResponsible(change, change.id(), create.responsible()));
     if (rejection.isPresent()) {
       return rejection.get();
@@ -374,7 +379,7 @@ final class AccountRules {
     if (existing.isPresent()) {
       return rooms.createGeneral(change, existing.get().id());
     }
-    Optional<Outcome> rejection = checkNameFree(change, create.username());
+    Optional<Outcome> rejection = names.checkUsername(change, create.username());
     if (rejection.isPresent()) {
       return rejection.get();
     }
@@ -387,16 +392,6 @@ final class AccountRules {
   private void addWithOneTimePassword(ChatChange change, String username, String passwordHash) {
     add(change, username, passwordHash, false);
     state.resetPassword(change.id(), passwordHash, change.time());
-  }
-
-  /// Rejects a username that is taken. A deleted account keeps its name, unless it was a guest
-  /// account.
-  private Optional<Outcome> checkNameFree(ChatChange change, String username) {
-    return state.isUsernameTaken(username)
-        ? Optional.of(
-            change.reject(
-                RejectionCode.USERNAME_TAKEN, username + " is taken; choose another name"))
-        : Optional.empty();
   }
 
   private void add(ChatChange change, String username, String passwordHash, boolean uninvited) {

@@ -202,6 +202,10 @@ final class AdministratorRules {
       case Command.CreateAdministrator c ->
           policy.withAccount(state.accountNamed(c.username()).orElseThrow().id());
       case Command.AddAccounts _ -> withAdded(policy, change);
+      case Command.RenameAccount c ->
+          policy.withDetail(state.accountAliases(c.account()).getLast());
+      case Command.RenameRoom c when !state.room(c.room()).orElseThrow().isPrivate() ->
+          policy.withDetail(state.roomAliases(c.room()).getLast());
       case Command.DeleteRoom _, Command.RemoveRoom _ -> deletionOf(policy, policy.room());
       case Command.Write _ when policy.audit().isEmpty() ->
           deletionOf(policy, closedRoom(change).orElseThrow());

@@ -283,6 +283,15 @@ public sealed interface ChatEvent {
     }
   }
 
+  /// Either `account` or `room` was renamed; the other is 0. The event is replayed only while
+  /// `oldName` is still an alias. An external account gets it only for an account that it knows.
+  record Renamed(long id, int part, long account, long room, String oldName) implements ChatEvent {
+    @Override
+    public List<Party> audience() {
+      return List.of(room == 0 ? Party.ALL_ACCOUNTS : Party.room(room));
+    }
+  }
+
   /// An announcement to all users.
   record Announced(long id, int part, long time, String text) implements ChatEvent {
     @Override

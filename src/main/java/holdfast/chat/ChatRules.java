@@ -43,6 +43,7 @@ final class ChatRules {
   private final AccountRules accounts;
   private final BotRules bots;
   private final ErasureRules erasures;
+  private final NameRules names;
   private final WebhookRules webhooks;
   private final ImportRules imports;
   private final AdministratorRules administrators;
@@ -75,6 +76,7 @@ final class ChatRules {
     this.accounts = new AccountRules(state, limits, rooms, members, invites, credentials);
     this.bots = new BotRules(state);
     this.erasures = new ErasureRules(state);
+    this.names = new NameRules(state);
     this.administrators = new AdministratorRules(state, credentials);
     this.sso = new SsoRules(state, credentials);
     this.preferences = new PreferenceRules(state, limits);
@@ -161,6 +163,7 @@ final class ChatRules {
       case Command.CreateAdministrator create -> accounts.createAdministrator(change, create);
       case Command.SetBot set -> bots.set(change, actor, set);
       case Command.SetAdministrator set -> administrators.set(change, set);
+      case Command.RenameAccount rename -> names.renameAccount(change, rename);
       case Command.SetExternal set -> externals.set(change, set);
       case Command.SetRegistration set -> invites.setRegistration(change, set);
       case Command.SetRetention set -> retention.set(change, set);
@@ -207,6 +210,7 @@ final class ChatRules {
       case Command.SetRole set -> members.setRole(change, actor, set);
       case Command.Pin pin -> settings.pin(change, actor, pin);
       case Command.SetTopic set -> settings.setTopic(change, actor, set);
+      case Command.RenameRoom rename -> names.renameRoom(change, actor, rename);
       case Command.SetPrivate set -> settings.setPrivate(change, actor, set);
       case Command.ImportWrite imported -> imports.write(change, imported);
       case Command.WebhookWrite webhook -> webhooks.write(change, actor, webhook);

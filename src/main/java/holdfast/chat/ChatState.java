@@ -272,7 +272,8 @@ public interface ChatState extends NameState, OwnershipState, JoiningState, Visi
   /// Counts the account's preferences whose names start with `prefix`.
   int preferenceCount(long account, String prefix);
 
-  /// Returns the accounts that have this preference, in ascending order.
+  /// Returns the accounts that have this preference, in ascending order. It must be the ignore list
+  /// or the setting of a direct conversation. Requires command version 6.
   List<Long> accountsWithPreference(String name);
 
   /// Adds or changes a preference.
@@ -283,6 +284,9 @@ public interface ChatState extends NameState, OwnershipState, JoiningState, Visi
 
   /// Removes a preference from each member of a room that has it.
   void removePreferenceOfMembers(long room, String name);
+
+  /// Renames a preference of each member of a room that has it, replacing any with the name `to`.
+  void movePreferenceOfMembers(long room, String from, String to);
 
   Optional<Profile> profile(long account);
 

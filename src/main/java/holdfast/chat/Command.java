@@ -368,6 +368,20 @@ public sealed interface Command {
     }
   }
 
+  /// Renames an account. Administrators may rename themselves, but not each other.
+  @Since(VERSION_1_6)
+  record RenameAccount(
+      long time, RequestKey request, @JsonProperty("whom") @Id long account, String name)
+      implements OperatorWrite {
+    @Override
+    public WritePolicy policy() {
+      WritePolicy.Issuer issuer =
+          account == request.account() ? ADMINISTRATOR : ADMINISTRATOR_FOR_USER;
+      return WritePolicy.of(issuer, Kind.RENAME_ACCOUNT, /* isReplayed= */ true)
+          .withAccount(account);
+    }
+  }
+
   /// Makes an account external, or ordinary again with `remove`. See `ExternalRules`.
   @Since(VERSION_1_6)
   record SetExternal(
@@ -977,6 +991,15 @@ public sealed interface Command {
       String text,
       @Since(VERSION_1_1) Optional<Audience> audience)
       implements WebhookWrite {}
+
+  /// Renames a room, for one of its owners or for an operator.
+  @Since(VERSION_1_6)
+  record RenameRoom(long time, RequestKey request, @Id long room, String name) implements Write {
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(USER, Kind.RENAME_ROOM, /* isReplayed= */ true).withRoom(room);
+    }
+  }
 
   /// Sets whether joining the room requires an invitation.
   record SetPrivate(

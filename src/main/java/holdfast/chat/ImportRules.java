@@ -144,6 +144,13 @@ final class ImportRules {
       return change.reject(
           RejectionCode.ROOM_EXISTS, command.room() + " already exists; choose another name");
     }
+    if (state.commandVersion() >= Command.VERSION_1_6) {
+      Optional<Outcome> taken =
+          new NameRules(state).checkRoomName(change, 0, command.room(), command.isPrivate());
+      if (taken.isPresent()) {
+        return taken.get();
+      }
+    }
     long room = change.id();
     state.addRoom(new Room(room, command.room(), command.topic(), command.isPrivate(), false));
     state.setRoomOptions(room, command.options());
@@ -287,7 +294,7 @@ final class ImportRules {
     if (command.abandon() && !hasMembers) {
       state.removeImportItem(command.item());
       if (conversation.isRoom()) {
-        members.close(change, conversation.roomId(), 0);
+        members.close(change, conversation.roomId(), 0, List.of());
       }
       return change.done();
     }

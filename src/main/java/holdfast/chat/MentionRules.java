@@ -117,6 +117,7 @@ final class MentionRules {
         : Mentions.namesIn(message.text()).stream()
             .flatMap(name -> state.accountNamed(name).stream())
             .map(Account::id)
+            .distinct()
             .toList();
   }
 

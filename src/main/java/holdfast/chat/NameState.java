@@ -35,4 +35,11 @@ public interface NameState {
 
   /// Renames an open room, like [#renameAccount].
   void renameRoom(long id, int part, long room, String newName);
+
+  /// Records that the command `id` has closed a room, and who owned it last.
+  void setLastOwners(long room, long id, List<Long> owners);
+
+  /// Returns the last owners of the room that was closed last with this name or alias, if that room
+  /// was private. Requires command version 6.
+  Optional<List<Long>> lastOwners(String name);
 }

@@ -9,6 +9,7 @@ import holdfast.chat.model.RejectionCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// The rules for an account's preferences, including the unread marks that sending sets.
 final class PreferenceRules {
@@ -24,21 +25,26 @@ final class PreferenceRules {
   }
 
   Outcome set(ChatChange change, long account, Command.SetPreference set) {
+    PreferenceNames names = new PreferenceNames(state);
+    String name = names.current(account, set.name());
+    UnaryOperator<String> current = text -> names.currentWords(account, name, text);
     if (set.add().isEmpty() && set.remove().isEmpty()) {
-      return store(change, account, set.name(), set.value());
+      return store(change, account, name, set.value().map(current));
     }
-    List<String> words = new ArrayList<>(Preferences.words(state.preference(account, set.name())));
-    set.remove().ifPresent(word -> words.removeIf(word::equals));
-    set.add().filter(word -> !words.contains(word)).ifPresent(words::add);
+    List<String> words =
+        new ArrayList<>(Preferences.words(state.preference(account, name).map(current)));
+    set.remove().map(current).ifPresent(word -> words.removeIf(word::equals));
+    set.add().map(current).filter(word -> !words.contains(word)).ifPresent(words::add);
     String list = String.join(" ", words);
-    if (list.codePointCount(0, list.length()) > Preferences.VALUE_CHARACTERS_MAX) {
+    if (set.add().isPresent()
+        && list.codePointCount(0, list.length()) > Preferences.VALUE_CHARACTERS_MAX) {
       return change.reject(
           RejectionCode.LIMIT,
           "this list can have at most "
               + Preferences.VALUE_CHARACTERS_MAX
               + " characters; remove an entry first");
     }
-    return store(change, account, set.name(), Optional.of(list).filter(_ -> !words.isEmpty()));
+    return store(change, account, name, Optional.of(list).filter(_ -> !words.isEmpty()));
   }
 
   /// Sets the sender's unread mark on the first message of the main view after `seen`, unless the

@@ -10,6 +10,7 @@ import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
+import java.util.List;
 import java.util.Optional;
 
 /// The rules for joining and leaving rooms, and for the members' roles.
@@ -226,7 +227,7 @@ final class RoomMemberRules {
         && !awaitsMembers(room)
         && !state.isOnHold(ConversationId.room(room))
         && !keepers.keeps(room)) {
-      close(change, room, account);
+      close(change, room, account, leaver.role() == RoomRole.OWNER ? List.of(account) : List.of());
     }
   }
 
@@ -258,8 +259,15 @@ final class RoomMemberRules {
   /// Closes a room without members.
   ///
   /// @param last the member that left last or the account that deleted the room, or else 0
-  void close(ChatChange change, long room, long last) {
+  /// @param owners those who have just ceased to own it. If there are none, an owner who has left
+  ///   as its keeper counts as the last owner
+  void close(ChatChange change, long room, long last, List<Long> owners) {
     state.closeRoom(room, change.time());
+    if (state.commandVersion() >= Command.VERSION_1_6) {
+      Optional<Long> keeper =
+          state.keeper(room).filter(one -> one.role() == RoomRole.OWNER).map(Room.Keeper::account);
+      state.setLastOwners(room, change.id(), owners.isEmpty() ? keeper.stream().toList() : owners);
+    }
     if (state.commandVersion() >= Command.VERSION_1_5) {
       // The room's row stays, so erase its texts.
       state.setTopic(room, "");

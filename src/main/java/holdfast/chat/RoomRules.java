@@ -23,6 +23,7 @@ final class RoomRules {
   private final ChatLimits limits;
   private final RoomMemberRules members;
   private final RoomAccess access;
+  private final NameRules names;
   private final KeeperRules keepers;
   private final RoomSettingRules settings;
 
@@ -31,27 +32,16 @@ final class RoomRules {
     this.limits = limits;
     this.members = members;
     this.access = new RoomAccess(state);
+    this.names = new NameRules(state);
     this.keepers = new KeeperRules(state);
     this.settings = new RoomSettingRules(state);
   }
 
   Outcome create(ChatChange change, long creator, Command.CreateRoom create) {
-    if (state.roomNamed(create.room()).isPresent()) {
-      return change.reject(
-          RejectionCode.ROOM_EXISTS,
-          create.room() + " already exists; join it or choose another name");
-    }
-    // Clients may still hold text for the private room, and know it only by its name.
-    if (!create.isPrivate()
-        && state.commandVersion() >= Command.VERSION_1_5
-        && state.wasPrivate(create.room())) {
-      return change.reject(
-          RejectionCode.ROOM_EXISTS,
-          create.room()
-              + " was a private room; choose another name, or create it as private and then make it public");
-    }
-    if (create.room().equals(GENERAL) && !mayCreateGeneral(creator)) {
-      return change.reject(RejectionCode.FORBIDDEN, "only an administrator can create " + GENERAL);
+    Optional<Outcome> taken =
+        names.checkRoomName(change, creator, create.room(), create.isPrivate());
+    if (taken.isPresent()) {
+      return taken.get();
     }
     if (create.isPrivate() && access.isGuest(creator)) {
       return RoomAccess.noGuests(change);
@@ -121,16 +111,9 @@ final class RoomRules {
     change.emitRoomChange(state, room, RoomChange.CREATED, creator, creator);
   }
 
-  /// New accounts join `#general`, so its owner could otherwise pose as the team's administrator.
-  private boolean mayCreateGeneral(long account) {
-    return state.commandVersion() < Command.VERSION_1_3
-        || state.isAdministrator(account)
-        || !state.hasAdministrators();
-  }
-
-  /// Creates `#general` for an administrator, unless it exists.
+  /// Creates `#general` for an administrator, unless that name is taken.
   Outcome createGeneral(ChatChange change, long administrator) {
-    if (state.roomNamed(GENERAL).isPresent()) {
+    if (state.roomNamed(GENERAL).isPresent() || names.reservedFor(GENERAL).isPresent()) {
       return change.doneWithoutEffect();
     }
     if (members.isAtRoomLimit(administrator)) {
@@ -146,7 +129,7 @@ final class RoomRules {
     if (new Visibility(state).isExternal(account)) {
       return;
     }
-    if (isFirst && state.roomNamed(GENERAL).isEmpty() && mayCreateGeneral(account)) {
+    if (isFirst && state.roomNamed(GENERAL).isEmpty() && names.mayCreateGeneral(account) && names.reservedFor(GENERAL).isEmpty()) {
       open(change, account, GENERAL, "", false);
     }
     for (long room : new DefaultRooms(state).current()) {
@@ -202,6 +185,7 @@ final class RoomRules {
     }
     String name = state.room(room).orElseThrow().name();
     Preferences.SETTINGS.forEach(setting -> state.removePreferenceOfMembers(room, setting + name));
+    List<Long> owners = state.owners(room);
     // An event for each member also reaches those who are offline, and no longer members on return.
     for (RoomMember member : state.removeMembers(room)) {
       members.onRemoved(change, member);
@@ -210,7 +194,7 @@ final class RoomRules {
       RoomChange what = by == account ? RoomChange.LEFT : RoomChange.KICKED;
       change.emitRoomChange(state, room, what, account, by, new RoomChangeDetail.RoomDeleted());
     }
-    members.close(change, room, actor);
+    members.close(change, room, actor, owners);
     return change.done();
   }
 }

@@ -50,7 +50,9 @@ public final class Visibility {
 
   /// Returns whether `receiver`, who is in the event's audience, gets it.
   public boolean receives(long receiver, ChatEvent event) {
-    return !isHiddenFromExternal(receiver, event) || !isExternal(receiver);
+    return event instanceof ChatEvent.Renamed renamed && renamed.account() != 0
+        ? knows(receiver, renamed.account())
+        : !isHiddenFromExternal(receiver, event) || !isExternal(receiver);
   }
 
   /// Returns whether the event is an announcement, or names an account that is not in the room.

@@ -521,6 +521,9 @@ final class ClientLoop {
       knownServers.learn(cluster.servers(), now);
       onPrimary(cluster.primary().isPresent(), now);
     }
+    if (event instanceof ServerEvent.Renamed renamed) {
+      session.onRenamed(renamed);
+    }
     if (event instanceof ServerEvent.Room room
         && session.login().filter(login -> login.username().equals(room.username())).isPresent()) {
       // Another device may have entered a new room, so `applied` is due.

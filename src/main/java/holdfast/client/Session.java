@@ -3,6 +3,7 @@ package holdfast.client;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
+import holdfast.api.ServerEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +53,15 @@ final class Session {
     wasReset = false;
   }
 
+  /// Follows the rename of an account or room, if it is that of the signed-in account.
+  void onRenamed(ServerEvent.Renamed event) {
+    login =
+        login.map(l ->
+            event.oldName().equals("@" + l.username())
+                ? new Login(event.name().substring(1), l.password(), l.token(), l.next())
+                : l);
+  }
+
   /// Records that SET_PASSWORD was sent.
   void passwordRequested(String password) {
     login = login.map(l -> new Login(l.username(), l.password(), l.token(), Optional.of(password)));
@@ -72,7 +82,7 @@ final class Session {
   ///
   /// @param password the password that was used, or the stored password if the token was used
   void resumed(Login known, String password, OkPayload.LoggedIn reply) {
-    login = Optional.of(new Login(known.username(), password, reply.token(), known.next()));
+    login = Optional.of(new Login(reply.username(), password, reply.token(), known.next()));
     if (reply.reset()) {
       deduplicator.restart(reply.cursor());
       wasReset = true;

@@ -24,7 +24,7 @@ import picocli.CommandLine.ScopeType;
 /// The `room` commands, with which operators manage rooms.
 @Command(
     name = "room",
-    description = "List, hold and delete rooms, add people to them, and choose the default rooms.",
+    description = "List, rename, hold and delete rooms, add people to them, and choose the default rooms.",
     footer = {
       "",
       "Exit status: 0 done, 4 rejected, 1 cancelled, result unknown or no server answers.",
@@ -223,6 +223,23 @@ final class RoomCommand extends ConfiguredCommand {
 
   @Command(
       description = {
+        "Give a room another name.",
+        "The old name stays an alias, so links and scripts keep working. A private room can also get the name of a deleted one."
+      })
+  int rename(
+      @Parameters(index = "0", paramLabel = "#ROOM") String name,
+      @Parameters(index = "1", paramLabel = "#NEW_NAME") String newName)
+      throws Exception {
+    UserAdmin.RenameAnyRoom request =
+        new UserAdmin.RenameAnyRoom(
+            OperatorClient.idempotentHeader(), UserCommand.room(name), UserCommand.room(newName));
+    ask(request, OkPayload.Written.class);
+    printLine(request.room() + " is now named " + request.name());
+    return 0;
+  }
+
+  @Command(
+      description = {
         "Delete a room with its messages and files, for all its members.",
         "This cannot be undone. Existing backups keep their copies."
       })
@@ -246,7 +263,8 @@ final class RoomCommand extends ConfiguredCommand {
       return ExitStatus.REJECTED;
     }
     String what =
-        "%s with %s".formatted(request.room(), TextTable.count(found.get().messages(), "message"));
+        "%s with %s"
+            .formatted(found.get().room(), TextTable.count(found.get().messages(), "message"));
     if (!yes && !isConfirmed(request.room(), "delete %s permanently".formatted(what))) {
       return ExitStatus.FAILED;
     }

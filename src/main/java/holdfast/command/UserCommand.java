@@ -360,6 +360,21 @@ final class UserCommand extends ConfiguredCommand {
 
   @Command(
       description = {
+        "Give an account another name.",
+        "The old name stays an alias, so sign-ins, mentions and scripts keep working, and nobody else can take it."
+      })
+  int rename(
+      @Parameters(index = "0", paramLabel = "NAME") String name,
+      @Parameters(index = "1", paramLabel = "NEW_NAME") String newName)
+      throws Exception {
+    UserAdmin.RenameAccount request =
+        new UserAdmin.RenameAccount(header(), account(name), account(newName));
+    change(request, request.username() + " is now named " + request.name());
+    return 0;
+  }
+
+  @Command(
+      description = {
         "Limit an account to its rooms, such as a contractor's.",
         "For an external account every room is private, and only those who share a room or a conversation with it exist. "
             + "It leaves #general and the default rooms, hands over the rooms that it owns, and stays in its other rooms. Its webhooks are revoked for good. "

@@ -174,6 +174,13 @@ final class Chat {
   private void restore(Saved saved, String opened) {
     if (ui.isTerminal()) {
       saved.drafts().forEach((name, text) -> conversations.get(name).draft = text);
+      saved
+          .drafts()
+          .forEach((name, text) -> {
+            if (!text.isEmpty()) {
+              conversations.followAlias(name);
+            }
+          });
       var _ = Listing.users("*").forEach(requests::send, names::learn);
       var _ = Listing.rooms("*").forEach(requests::send, names::learn);
     }
@@ -320,6 +327,7 @@ final class Chat {
         case ServerEvent.Preference(var name, var value) when !ui.isScript() ->
             preferences.onStored(name, value);
         case ServerEvent.Expired(var name, var seq, _) -> conversations.onExpired(name, seq);
+        case ServerEvent.Renamed(var old, var name, _) -> conversations.onRenamed(old, name);
         case ServerEvent.Room room -> roomEvents.onRoom(room);
         case ServerEvent.Announcement(var text, var time, _) -> {
           ui.info("Announcement, " + ui.dates().dayAndTime(time) + ": " + text);

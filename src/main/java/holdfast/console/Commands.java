@@ -174,6 +174,7 @@ record Commands(
           entry("leave", (to, a) -> to.leave.leave(a.get(0)), ROOM.optional()).withAliases("part"),
           entry("delete-room", (to, a) -> to.leave.delete(a.get(0)), matching("#ROOM", "#\\S+")),
           entry("topic", (to, a) -> to.rooms.topic(a.get(0), a.get(1)), IN_ROOM, TEXT.optional()),
+          entry("rename", (to, a) -> to.rooms.rename(a.get(0)), matching("#NEW-NAME", "#\\S+")),
           entry(
               "private",
               (to, a) -> to.rooms.setPrivate(a.get(0).equals("on")),
@@ -245,7 +246,7 @@ record Commands(
           new Group("conversations", "conversations query room next last read"),
           new Group(
               "rooms",
-              "rooms create join leave delete-room topic private members invite code codes accept kick ban unban bans role pin unpin pins"),
+              "rooms create join leave delete-room topic rename private members invite code codes accept kick ban unban bans role pin unpin pins"),
           new Group("people", "users whois block unblock ignore unignore"),
           new Group("notifications", "mute dnd highlight unhighlight"),
           new Group("cluster", "status server switch"),

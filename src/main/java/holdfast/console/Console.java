@@ -1,6 +1,7 @@
 package holdfast.console;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
@@ -167,6 +168,7 @@ public final class Console {
       return runChat(client, events, login, isNew, Optional.empty(), () -> false);
     }
     try (SessionUse use = sessions.get().use(login.username())) {
+      sessions.get().adoptAliases(login.username(), name -> isAlias(client, name, login));
       if (use.isShared()) {
         output.info(
             "Another terminal is signed in as %s, too. To be someone else here, use /logout: that terminal stays signed in."
@@ -176,6 +178,22 @@ public final class Console {
     } catch (IOException e) {
       output.error("Your sign-in, drafts and unsent messages cannot be saved: " + e.getMessage());
       return runChat(client, events, login, isNew, Optional.empty(), () -> false);
+    }
+  }
+
+  /// Returns whether `name` is a former name of the signed-in account, as far as a server can tell
+  /// now.
+  private static boolean isAlias(ChatClient client, String name, OkPayload.LoggedIn login) {
+    if (NameSyntax.account(name).isEmpty()) {
+      return false;
+    }
+    var request =
+        new ClientRequest.Users(RequestHeader.PLAIN, name, Optional.empty(), 1, Optional.empty());
+    try {
+      return ChatClient.await(client.ask(request, OkPayload.Users.class)).users().stream()
+          .anyMatch(user -> user.username().equals(login.username()));
+    } catch (ChatException _) {
+      return false;
     }
   }
 

@@ -68,6 +68,15 @@ final class Conversation {
     loadedSeq = 0;
   }
 
+  /// Follows the rename of an account, so that commands still find its messages.
+  void onRenamed(String old, String name) {
+    messages.replaceAll(
+        (_, message) -> message.sender().equals(old) ? message.withSender(name) : message);
+    if (members.remove(old)) {
+      members.add(name);
+    }
+  }
+
   void discardUpTo(long seq) {
     messages.headMap(seq, true).clear();
     parents.headMap(seq, true).clear();

@@ -4,6 +4,7 @@ import static holdfast.api.RequestHeader.PLAIN;
 import static holdfast.console.Arguments.room;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.api.RoomTitles;
@@ -261,6 +262,63 @@ final class Conversations {
     List.of(Preferences.MUTE, Preferences.NOTIFY, Preferences.UNREAD)
         .forEach(prefix -> preferences.onStored(prefix + room, Optional.empty()));
     remove(room);
+  }
+
+  /// Reports a rename to the user, if it concerns them, and follows it.
+  void onRenamed(String old, String name) {
+    if (old.equals("@" + ui.me())) {
+      ui.setMe(name.substring(1));
+      ui.info("Your account is now named " + ui.me() + ".");
+    } else if (!ui.isTerminal() || conversations.containsKey(old)) {
+      ui.info(old + " is now named " + name + ".");
+    }
+    move(old, name);
+  }
+
+  /// Moves a conversation to its current name, if it is not listed because `name` is an alias.
+  void followAlias(String name) {
+    Consumer<Optional<String>> follow =
+        found ->
+            found
+                .filter(current -> !current.equals(name))
+                .ifPresent(current -> onRenamed(name, current));
+    if (name.startsWith("#")) {
+      requests.askQuietly(
+          new ClientRequest.Rooms(PLAIN, name, Optional.empty(), 1),
+          OkPayload.Rooms.class,
+          page -> follow.accept(page.rooms().stream().findFirst().map(OkPayload.RoomInfo::room)));
+    } else if (NameSyntax.account(name.substring(1)).isPresent()) {
+      requests.askQuietly(
+          new ClientRequest.Users(PLAIN, name.substring(1), Optional.empty(), 1, Optional.empty()),
+          OkPayload.Users.class,
+          page ->
+              follow.accept(page.users().stream().findFirst().map(user -> "@" + user.username())));
+    }
+  }
+
+  /// Moves a conversation's state to its new name. Replayed events and lists may have used that
+  /// name already: their unread state is newer, and no draft is dropped.
+  private void move(String old, String name) {
+    preferences.onRenamed(old, name);
+    selection.onRenamed(old, name);
+    Optional.ofNullable(unread.remove(old))
+        .ifPresent(one -> {
+          one.onRenamed(name);
+          unread.putIfAbsent(name, one);
+        });
+    Optional.ofNullable(conversations.remove(old))
+        .ifPresent(one -> {
+          names.learn(name);
+          names.learnTitle(name, names.title(old).isEmpty() ? names.title(name) : names.title(old));
+          Optional.ofNullable(conversations.put(name, one))
+              .ifPresent(other -> {
+                one.messages.putAll(other.messages);
+                one.draft = (one.draft + " " + other.draft).strip();
+              });
+        });
+    if (old.startsWith("@")) {
+      conversations.values().forEach(one -> one.onRenamed(old.substring(1), name.substring(1)));
+    }
   }
 
   /// Removes a conversation, and closes it if it is open.

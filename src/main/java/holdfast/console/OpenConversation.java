@@ -78,6 +78,12 @@ final class OpenConversation {
     previous = previous.equals(name) ? "" : previous;
   }
 
+  /// Follows a conversation to its new name.
+  synchronized void onRenamed(String old, String name) {
+    chosen = chosen.equals(old) ? name : chosen;
+    previous = previous.equals(old) ? name : previous;
+  }
+
   /// Reopens the chosen room. The event that closed it may have been older than the choice.
   synchronized void onJoined(String room) {
     isLeft &= !chosen.equals(room);

@@ -197,8 +197,12 @@ final class Pager {
       }
       printer.print(name, message, isLate ? selection.name() : name, true);
     }
+    boolean isUnlisted = here.lastSeq == 0;
     here.onPrinted(first, last);
     conversations.onExpired(name, page.expired());
+    if (opened && isUnlisted) {
+      conversations.followAlias(name);
+    }
     if (opened && !isLate && here.backlog() > 0) {
       ui.info(here.backlog() + " more unread: /more continues, /read marks all as read.");
     }

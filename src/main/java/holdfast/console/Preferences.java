@@ -92,6 +92,20 @@ final class Preferences {
     loaded.put(name, value);
   }
 
+  /// Moves what the servers have moved for a renamed conversation, for which they send no events.
+  void onRenamed(String old, String name) {
+    for (String prefix : List.of(MUTE, NOTIFY, UNREAD)) {
+      value(prefix + old).ifPresent(value -> onStored(prefix + name, Optional.of(value)));
+      onStored(prefix + old, Optional.empty());
+    }
+    List<String> ignored = words(value(IGNORE));
+    if (old.startsWith("@") && ignored.contains(old.substring(1))) {
+      Stream<String> moved =
+          ignored.stream().map(one -> old.equals("@" + one) ? name.substring(1) : one);
+      onStored(IGNORE, Optional.of(String.join(" ", moved.toList())));
+    }
+  }
+
   /// Loads all settings. This is necessary after reconnecting, because their events are not
   /// resumed.
   CompletableFuture<Void> load() {

@@ -43,6 +43,13 @@ record RoomCommands(
     }
   }
 
+  void rename(String newName) {
+    String room = conversations.roomOr("");
+    requests.change(
+        new ClientRequest.RenameRoom(PLAIN, room, Arguments.room(newName)),
+        "Renamed " + room + ".");
+  }
+
   void setPrivate(boolean on) {
     String room = conversations.roomOr("");
     String done = on ? " is private: only invited users can join." : " is public: anyone can join.";

@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -257,15 +258,38 @@ final class SavedSessions {
   }
 
   private Optional<Saved> newest() throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return Optional.empty();
-    }
-    Optional<Path> last =
-        Directories.list(directory).stream()
-            .filter(file -> file.getFileName().toString().startsWith(cluster + "-"))
-            .filter(file -> file.getFileName().toString().endsWith(SUFFIX))
-            .max(Comparator.comparing(SavedSessions::changed));
+    Optional<Path> last = files().stream().max(Comparator.comparing(SavedSessions::changed));
     return last.isPresent() ? read(last.get()) : Optional.empty();
+  }
+
+  private List<Path> files() throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    return Directories.list(directory).stream()
+        .filter(file -> file.getFileName().toString().startsWith(cluster + "-"))
+        .filter(file -> file.getFileName().toString().endsWith(SUFFIX))
+        .toList();
+  }
+
+  /// Moves the sessions that were saved under an account's former names into its own.
+  void adoptAliases(String username, Predicate<String> isAlias) throws IOException {
+    for (Path file : files()) {
+      String base = file.getFileName().toString();
+      String name = base.substring(cluster.length() + 1, base.length() - SUFFIX.length());
+      if (name.equals(username) || !isAlias.test(name)) {
+        continue;
+      }
+      Optional<Saved> old = read(file);
+      if (old.isPresent()) {
+        Saved one = old.get();
+        change(
+            Saved.empty(username),
+            new Saved(
+                username, one.token, one.conversation, one.drafts, one.unsent, one.withdrawn));
+        delete(name);
+      }
+    }
   }
 
   private static FileTime changed(Path file) {

@@ -31,7 +31,7 @@ final class Unread {
   private final UserInterface ui;
   private final Requests requests;
   private final Preferences preferences;
-  private final String name;
+  private String name;
 
   /// The first and last seq of each range that was printed, but is not read yet. Ranges may
   /// overlap.
@@ -274,5 +274,9 @@ final class Unread {
     List<Long> seqs = printedMentions.stream().limit(SEEN_MAX).toList();
     seqs.forEach(printedMentions::remove);
     return seqs.isEmpty() ? Requests.DONE : sendMark(new ClientRequest.MarkSeen(PLAIN, name, seqs));
+  }
+
+  void onRenamed(String newName) {
+    name = newName;
   }
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 /// The user of a session, their screen and their clock. All output of the session goes through this
 /// object. Thread-safe.
 final class UserInterface extends OrderedOutput {
-  private final String me;
+  private volatile String me;
   private final Screen screen;
   private final InstantSource clock;
   private final ZoneId zone;
@@ -23,6 +23,11 @@ final class UserInterface extends OrderedOutput {
 
   String me() {
     return me;
+  }
+
+  /// Records that the user's account has been renamed.
+  void setMe(String name) {
+    me = name;
   }
 
   Screen screen() {

@@ -22,6 +22,7 @@ final class ErasedTexts {
   private final Set<Long> deleted = new HashSet<>();
   private final Map<ConversationId, Long> expired = new HashMap<>();
   private final Set<RoomText> replaced = new HashSet<>();
+  private final Set<String> renamed = new HashSet<>();
 
   /// The topic or the title of a room.
   private record RoomText(long room, RoomChange change) {}
@@ -61,8 +62,16 @@ final class ErasedTexts {
       case ChatEvent.Expired e -> keptIf(expired.putIfAbsent(e.conversation(), e.seq()) == null, e);
       case ChatEvent.RoomChanged c -> keptIf(!c.change().replacesText() || isCurrent(c), c);
       case ChatEvent.Announced a -> keptIf(!state.isAnnouncementErased(a.id()), a);
+      case ChatEvent.Renamed r -> keptIf(isAlias(r) && renamed.add(r.oldName()), r);
       case ChatEvent _ -> Optional.of(event);
     };
+  }
+
+  private boolean isAlias(ChatEvent.Renamed event) {
+    return (event.room() == 0
+            ? state.accountAliases(event.account())
+            : state.roomAliases(event.room()))
+        .contains(event.oldName());
   }
 
   private static Optional<ChatEvent> keptIf(boolean isKept, ChatEvent event) {

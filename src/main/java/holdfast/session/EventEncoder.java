@@ -113,6 +113,12 @@ public final class EventEncoder {
                   r.seq(),
                   cursor));
       case ChatEvent.RoomChanged c -> shared(room(c, cursor));
+      case ChatEvent.Renamed r ->
+          shared(
+              r.room() == 0
+                  ? new ServerEvent.Renamed(
+                      "@" + r.oldName(), "@" + accountName.apply(r.account()), cursor)
+                  : new ServerEvent.Renamed(r.oldName(), roomName.apply(r.room()), cursor));
       case ChatEvent.Announced a ->
           shared(new ServerEvent.Announcement(a.text(), a.time(), cursor));
       case ChatEvent.TokensRevoked t -> Optional.empty();

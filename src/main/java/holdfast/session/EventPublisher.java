@@ -7,6 +7,7 @@ import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatState;
 import holdfast.chat.EventFilter;
 import holdfast.chat.Party;
+import holdfast.chat.PreferenceNames;
 import holdfast.chat.Visibility;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
@@ -80,6 +81,7 @@ final class EventPublisher {
     this.encoder =
         new EventEncoder(clusterId, this::accountName, this::roomName, nameCache::isGuest);
     state.guests().forEach(nameCache::addGuest);
+    nameCache.setLastRoomRename(appliedId);
   }
 
   /// Adds a logged-in connection. Returns true if it is the account's first one on this server.
@@ -156,7 +158,10 @@ final class EventPublisher {
       }
       size += event.size();
       boolean shown = !(event instanceof ChatEvent.MessageSent m && hidden.contains(m.id()));
-      if (shown && filter.accepts(event) && !isFromBlocker(event, login.account())) {
+      if (shown
+          && filter.accepts(event)
+          && visibility.receives(login.account(), event)
+          && !isFromBlocker(event, login.account())) {
         Optional<SharedEvent> shared = encoder.event(event, login.account());
         if (shared.isPresent() && !client.connection().offer(shared.get())) {
           return false;
@@ -279,6 +284,10 @@ final class EventPublisher {
           subscribers.enter(byAccount.get(c.account()), c.room());
         }
       }
+      case ChatEvent.Renamed r -> {
+        state.account(r.account()).ifPresent(nameCache::onRenamed);
+        state.room(r.room()).ifPresent(room -> nameCache.onRenamed(r.id(), r.oldName(), room));
+      }
       case ChatEvent.TokensRevoked t when t.deleted() -> {
         nameCache.markDeleted(t.account());
         nameCache.removeGuest(t.account());
@@ -365,7 +374,12 @@ final class EventPublisher {
 
   /// Sends the new value of a preference to the account's clients on this server. Best effort.
   void pushPreference(long account, String name) {
-    offerTo(account, () -> new ServerEvent.Preference(name, state.preference(account, name)));
+    offerTo(
+        account,
+        () -> {
+          String stored = new PreferenceNames(state).current(account, name);
+          return new ServerEvent.Preference(stored, state.preference(account, stored));
+        });
   }
 
   /// Sends the account's unread mark in a conversation, if it has one, like `pushPreference`.

@@ -10,9 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Bounded caches of the names and ids of accounts and rooms, in front of the database.
 /// Thread-safe.
 ///
-/// The name of a registered account never changes and is never reused, so its entries stay valid.
-/// The name of a closed room, or of a guest who has left, may be reused. The replica thread evicts
-/// such a name before any client learns of the change.
+/// Only current names are cached, never aliases. The replica thread updates or evicts a name before
+/// any client learns of the change. Other threads only add what is absent, because they may have
+/// read a name that has changed since.
 public final class NameCache {
   /// Maximum number of names per cache. A full cache is cleared.
   private static final int CACHE_MAX = 65_536;
@@ -33,6 +33,9 @@ public final class NameCache {
 
   /// The external accounts among those that have signed in to this server.
   private final Set<Long> externals = ConcurrentHashMap.newKeySet();
+
+  /// No room was renamed after the command with this id.
+  private volatile long lastRoomRename = Long.MAX_VALUE;
 
   NameCache(Reads reads) {
     this.reads = reads;
@@ -111,15 +114,37 @@ public final class NameCache {
       return cached;
     }
     Optional<Room> room = reads.room(id);
-    room.ifPresent(r -> put(roomNames, id, r.name()));
-    return room.map(Room::name).orElse("#?" + id);
+    return room.map(r -> putIfAbsent(roomNames, id, r.name())).orElse("#?" + id);
+  }
+
+  /// Returns an upper bound for the id of the last command that renamed a room.
+  public long lastRoomRename() {
+    return lastRoomRename;
+  }
+
+  /// Replica thread only.
+  void setLastRoomRename(long id) {
+    lastRoomRename = id;
+  }
+
+  /// Updates the cache after the command `id` has renamed a room. Replica thread only.
+  void onRenamed(long id, String oldName, Room room) {
+    lastRoomRename = id;
+    roomIds.remove(oldName);
+    cacheOpenRoom(room);
   }
 
   /// Caches an account that was read from the database, unless the account is a guest. A guest may
   /// leave between the read and the cache update, and the cache would then keep a name that is free
   /// for reuse. Only the replica thread can cache guests safely.
   private void cacheUnlessGuest(Optional<Account> read) {
-    read.filter(account -> !account.isGuest()).ifPresent(this::cacheAccount);
+    read.filter(account -> !account.isGuest())
+        .ifPresent(account -> {
+          if (putIfAbsent(accountNames, account.id(), account.username())
+              .equals(account.username())) {
+            put(accountIds, account.username(), account.id());
+          }
+        });
   }
 
   /// Returns whether the login's account is external, as of the last applied command. Never reads
@@ -184,6 +209,14 @@ public final class NameCache {
     if (name != null) {
       roomIds.remove(name, id);
     }
+  }
+
+  /// Returns the value that the cache has afterwards.
+  private static <K, V> V putIfAbsent(ConcurrentHashMap<K, V> cache, K key, V value) {
+    if (cache.size() >= CACHE_MAX) {
+      cache.clear();
+    }
+    return cache.computeIfAbsent(key, _ -> value);
   }
 
   private static <K, V> void put(ConcurrentHashMap<K, V> cache, K key, V value) {

@@ -194,7 +194,7 @@ final class WebPageAdminIT {
     // The role arrives before the title, which would replace the selection that `fill` makes.
     assertThat(anna.textbox("Title")).hasValue("Büro Berlin");
     anna.textbox("Title").fill("東京");
-    anna.button("Rename").tap();
+    anna.button("Set title").tap();
     anna.button("More about jorg.muller").tap();
     anna.page().getByText("Make member").tap();
     anna.page().getByLabel("Read-only").tap();

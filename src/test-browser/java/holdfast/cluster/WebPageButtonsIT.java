@@ -343,7 +343,7 @@ final class WebPageButtonsIT {
     }
     for (String title : List.of("Städtchen", "")) {
       alice.textbox("Title").fill(title);
-      click("Rename");
+      click("Set title");
       assertThat(bob.page().locator(".head h1")).hasText(title.isEmpty() ? "#town" : title);
       assertThat(alice.page().locator(".head h1")).hasText(title.isEmpty() ? "#town" : title);
     }

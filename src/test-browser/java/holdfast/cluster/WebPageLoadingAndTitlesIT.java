@@ -152,7 +152,8 @@ final class WebPageLoadingAndTitlesIT {
     bob.page().getByRole(AriaRole.OPTION).waitFor();
     bob.textbox("Message").press("Tab");
     bob.textbox("Message").press("Enter");
-    assertThat(bob.log().locator("[data-seq] a.mention")).hasText("#Отдел 2");
+    bob.log().locator("[data-seq] a.mention").click();
+    assertThat(bob.page().locator(".head h1")).hasText("Отдел 2");
   }
 
   private static Path withChangedStyle(Path copy) throws IOException {

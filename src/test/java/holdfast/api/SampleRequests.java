@@ -218,6 +218,7 @@ public final class SampleRequests {
         new ClientRequest.LeaveRoom(header, "#r", Optional.of("bye")),
         new ClientRequest.DeleteRoom(header, "#r"),
         new ClientRequest.DeleteAccount(header, Optional.of("x"), List.of("#r")),
+        new ClientRequest.RenameRoom(header, "#r", "#s"),
         new ClientRequest.SetPrivate(header, "#r", true));
   }
 
@@ -288,6 +289,8 @@ public final class SampleRequests {
         new UserAdmin.Retention(header, Optional.of(7L)),
         new UserAdmin.SetSsoRequired(header, true),
         new UserAdmin.SetSsoExempt(header, "bob", true),
+        new UserAdmin.RenameAccount(header, "bob", "robert"),
+        new UserAdmin.RenameAnyRoom(header, "#r", "#s"),
         new UserAdmin.SetExternal(header, "bob", false),
         new UserAdmin.AddAccounts(header, "#r", List.of("anna", "bob"), false),
         new UserAdmin.AddAccounts(header, "#r", List.of(), true),

@@ -81,6 +81,8 @@ public final class MemoryChatState implements ChatState {
 
   private record Rename(long id, int part, boolean isRetired) {}
 
+  private record Closing(long id, List<Long> owners) {}
+
   private final Journal journal;
   private final Map<Invitation, Boolean> invitations = new HashMap<>();
   private final Map<BanKey, RoomBan> bans = new HashMap<>();
@@ -100,6 +102,7 @@ public final class MemoryChatState implements ChatState {
   private final Map<Long, ImportItem> importItems = new HashMap<>();
   private final Map<Long, Long> creators = new HashMap<>();
   private final Map<FormerName, Rename> formerNames = new HashMap<>();
+  private final Map<Long, Closing> closings = new HashMap<>();
   private final Map<Long, Long> responsibles = new HashMap<>();
   private final Map<Long, PasswordIssuer> passwordIssuers = new HashMap<>();
   private final Map<Long, Long> archivers = new HashMap<>();
@@ -198,6 +201,7 @@ public final class MemoryChatState implements ChatState {
     copy.importItems.putAll(importItems);
     copy.creators.putAll(creators);
     copy.formerNames.putAll(formerNames);
+    copy.closings.putAll(closings);
     copy.responsibles.putAll(responsibles);
     copy.archivers.putAll(archivers);
     copy.keepers.putAll(keepers);
@@ -247,6 +251,7 @@ public final class MemoryChatState implements ChatState {
         importItems,
         creators,
         formerNames,
+        closings,
         responsibles,
         archivers,
         keepers,
@@ -421,6 +426,46 @@ public final class MemoryChatState implements ChatState {
       insert(ids, newName, former.account() + former.room());
     }
     insert(formerNames, former, rename);
+  }
+
+  @Override
+  public void setLastOwners(long room, long id, List<Long> owners) {
+    insert(closings, room, new Closing(id, List.copyOf(owners)));
+  }
+
+  @Override
+  public Optional<List<Long>> lastOwners(String name) {
+    return rooms.values().stream()
+        .filter(room ->
+            room.closed() && (room.name().equals(name) || roomAliases(room.id()).contains(name)))
+        .max(
+            Comparator.comparingLong((Room room) -> closing(room.id()).id())
+                .thenComparingLong(Room::id))
+        .filter(Room::isPrivate)
+        .map(room -> closing(room.id()).owners());
+  }
+
+  /// Returns how a room was closed. If that was before command version 6, derives it like the
+  /// migration.
+  private Closing closing(long room) {
+    return Optional.ofNullable(closings.get(room))
+        .or(() ->
+            roomEvents.stream()
+                .filter(
+                    event -> event.room() == room && event.change() == ChatEvent.RoomChange.CLOSED)
+                .findFirst()
+                .map(event ->
+                    new Closing(
+                        event.id(), event.account() == 0 ? List.of() : List.of(event.account()))))
+        .orElse(new Closing(0, List.of()));
+  }
+
+  @Override
+  public void movePreferenceOfMembers(long room, String from, String to) {
+    for (long account : accountsIn(room)) {
+      preference(account, from).ifPresent(value -> setPreference(account, to, value));
+      removePreference(account, from);
+    }
   }
 
   @Override

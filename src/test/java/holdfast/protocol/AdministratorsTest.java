@@ -40,6 +40,7 @@ final class AdministratorsTest {
       GIVE_ROOM | {'room':'#<target>','username':'<target>'}
       ADD_ACCOUNTS | {'room':'#<target>','usernames':['<target>']}
       SET_DEFAULT_ROOM | {'room':'#<target>','remove':true}
+      RENAME_ACCOUNT | {'username':'<target>','name':'<target>'}
       SET_EXTERNAL | {'username':'<target>','remove':true}
       RESET_PASSWORD | {'username':'<target>','password':'kibomu-tasole'}
       PREVIEW_HAND_OVER | {'username':'<target>'}
@@ -88,6 +89,7 @@ final class AdministratorsTest {
       REMOVE_SERVER
       REPLACE_SERVER
       CREATE_ADMINISTRATOR
+      RENAME_ANY_ROOM
       SET_ADMINISTRATOR
       SET_READ_ONLY
       REMOVE_ACCOUNT

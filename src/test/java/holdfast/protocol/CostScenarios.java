@@ -238,6 +238,8 @@ final class CostScenarios {
             ok("SET_TOPIC", "", "{'room':'#r0','topic':'$n%s'}".formatted(EXPANDING.repeat(500))),
             ok("SET_ROOM", "", "{'room':'#r0','title':'$n%s'}".formatted(EXPANDING.repeat(70))),
             rejected("SET_ROOM", "LIMIT", "{'room':'#r9','posting':'nobody'}"),
+            ok("RENAME_ROOM", "", "{'room':'#r900','name':'#renamed'}"),
+            ok("RENAME_ROOM", "back", "{'room':'#r900','name':'#r900'}"),
             ok("SET_PRIVATE", "", "{'room':'#r900','private':true}"),
             ok("SET_PRIVATE", "public", "{'room':'#r900','private':false}"),
             rejected("PIN", "LIMIT", "{'room':'#r0','seq':21}"),

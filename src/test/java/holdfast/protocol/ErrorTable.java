@@ -326,6 +326,11 @@ public final class ErrorTable {
       ADD_MEMBERS | mona | {'room':'#open','usernames':['carol']} | FORBIDDEN
       ADD_MEMBERS | alice | {'room':'#open','usernames':['carol','grim']} | BLOCKED
       ADD_MEMBERS | alice | {'room':'#open','usernames':['carol','roomy']} | LIMIT
+      RENAME_ROOM | alice | {'room':'#open','name':'no room'} | BAD_REQUEST
+      RENAME_ROOM | alice | {'room':'#no-such','name':'#other'} | NO_SUCH_ROOM
+      RENAME_ROOM | carol | {'room':'#open','name':'#other'} | NOT_A_MEMBER
+      RENAME_ROOM | mona | {'room':'#open','name':'#other'} | FORBIDDEN
+      RENAME_ROOM | alice | {'room':'#open','name':'#secret'} | ROOM_EXISTS
       SET_PRIVATE | alice | {'room':'#open'} | BAD_REQUEST
       SET_PRIVATE | alice | {'room':'#open','private':true} | BAD_REQUEST | 'request_id':'used'
       SET_PRIVATE | alice | {'room':'#no-such','private':true} | NO_SUCH_ROOM
@@ -527,6 +532,14 @@ public final class ErrorTable {
       ISSUE_EXTERNAL_LINK | alice | {'invite_code':'kibomu-tasole-refina','rooms':['#open']} | FORBIDDEN
       ISSUE_EXTERNAL_LINK | operator | {'invite_code':'kibomu-tasole-refina','rooms':[]} | BAD_REQUEST
       ISSUE_EXTERNAL_LINK | operator | {'invite_code':'kibomu-tasole-refina','rooms':['#over']} | NO_SUCH_ROOM
+      RENAME_ACCOUNT | alice | {'username':'bob','name':'robert'} | FORBIDDEN
+      RENAME_ACCOUNT | operator | {'username':'bob'} | BAD_REQUEST
+      RENAME_ACCOUNT | operator | {'username':'gone','name':'robert'} | NO_SUCH_USER
+      RENAME_ACCOUNT | operator | {'username':'bob','name':'gone'} | USERNAME_TAKEN
+      RENAME_ANY_ROOM | alice | {'room':'#open','name':'#other'} | FORBIDDEN
+      RENAME_ANY_ROOM | operator | {'room':'#open'} | BAD_REQUEST
+      RENAME_ANY_ROOM | operator | {'room':'#no-such','name':'#other'} | NO_SUCH_ROOM
+      RENAME_ANY_ROOM | operator | {'room':'#open','name':'#secret'} | ROOM_EXISTS
       SET_EXTERNAL | alice | {'username':'bob'} | FORBIDDEN
       SET_EXTERNAL | operator | {} | BAD_REQUEST
       SET_EXTERNAL | operator | {'username':'no-such'} | NO_SUCH_USER

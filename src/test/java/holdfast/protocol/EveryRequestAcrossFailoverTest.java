@@ -48,6 +48,8 @@ final class EveryRequestAcrossFailoverTest {
           "SET_SSO_REQUIRED",
           "SET_SSO_EXEMPT",
           "SET_EXTERNAL",
+          "RENAME_ACCOUNT",
+          "RENAME_ANY_ROOM",
           "ISSUE_EXTERNAL_LINK",
           "ISSUE_INVITE_CODE",
           "ALL_INVITE_CODES",
@@ -289,6 +291,7 @@ final class EveryRequestAcrossFailoverTest {
         RequestSpec.of(outsider, "KICK", "{" + room + "," + username + "}"),
         RequestSpec.of(outsider, "SET_ROLE", "{" + room + "," + username + ",'role':'member'}"),
         RequestSpec.of(outsider, "SET_TOPIC", "{" + room + ",'topic':'x'}"),
+        RequestSpec.of(outsider, "RENAME_ROOM", "{" + room + ",'name':'#other'}"),
         RequestSpec.of(outsider, "SET_PRIVATE", "{" + room + ",'private':true}"),
         RequestSpec.of(outsider, "EDIT", "{" + here + ",'seq':1,'text':'x'}"),
         RequestSpec.of(outsider, "DELETE", "{" + here + ",'seq':1}"));

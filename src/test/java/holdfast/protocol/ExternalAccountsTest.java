@@ -320,6 +320,7 @@ final class ExternalAccountsTest {
         owner.ok("KICK", "{'room':'#shared','username':'hidden-newcomer'}");
         operator.ok("ANNOUNCE", "{'text':'hidden news'}");
         other.ok("SET_PROFILE", "{'name':'Hidden Newcomer'}");
+        operator.ok("RENAME_ACCOUNT", "{'username':'hidden-newcomer','name':'hidden-renamed'}");
       }
 
       Set<String> awaited =

@@ -111,6 +111,7 @@ final class ExternalPaths {
       SET_ROLE | DENIED | {'room':'$room','username':'$user','role':'member'}
       ADD_MEMBERS | DENIED | {'room':'$room','usernames':['$user']}
       SET_ROOM | DENIED | {'room':'$room','title':'x'}
+      RENAME_ROOM | DENIED | {'room':'$room','name':'#other'}
       SET_PRIVATE | DENIED | {'room':'$room','private':true}
       DELETE_ROOM | DENIED | {'room':'$room'}
       """;
@@ -177,6 +178,7 @@ final class ExternalPaths {
       TYPING | HIDDEN
       READ | HIDDEN
       ROOM | HIDDEN
+      RENAMED | HIDDEN
       ANNOUNCEMENT | HIDDEN
       PRESENCE | HIDDEN
       PROFILE | HIDDEN

@@ -125,6 +125,24 @@ class IrcExtensionsTest {
   }
 
   @Test
+  void renamesArriveAsNickAndAsPartWithJoin() throws Exception {
+    String alice = servers.newUser("alice").name();
+    String alicia = TestServers.freshName("alicia");
+    try (IrcSocket client = IrcSocket.signIn(irc, alice, "setname");
+        RawClient operator = servers.operator(1)) {
+      client.send("JOIN #" + alice);
+      client.until(" 366 " + alice + " #" + alice);
+      operator.ok("RENAME_ACCOUNT", "{'username':'%s','name':'%s'}".formatted(alice, alicia));
+      assertTrue(client.until(" NICK " + alicia).getLast().contains(":" + alice + "!"));
+      operator.ok("RENAME_ANY_ROOM", "{'room':'#%s','name':'#%s'}".formatted(alice, alicia));
+      client.until(" PART #" + alice + " ");
+      client.until(" 366 " + alicia + " #" + alicia);
+      client.send("JOIN #" + alice);
+      client.until(" 470 " + alicia + " #" + alice + " #" + alicia);
+    }
+  }
+
+  @Test
   void whoisMarksAnExternalAccount() throws Exception {
     String external = servers.newUser("eve").name();
     try (RawClient operator = servers.operator(1)) {

@@ -139,6 +139,7 @@ record RequestFixture(
             RequestSpec.of(owner, "SET_TOPIC", "{'room':'%s','topic':'news'}".formatted(chatRoom)),
             RequestSpec.of(
                 owner, "SET_PRIVATE", "{'room':'%s','private':true}".formatted(chatRoom)),
+            RequestSpec.of(owner, "RENAME_ROOM", "{'room':'%s','name':'%<s'}".formatted(chatRoom)),
             RequestSpec.of(
                 owner,
                 "SET_INVITE_CODE",

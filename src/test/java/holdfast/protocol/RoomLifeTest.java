@@ -206,9 +206,10 @@ final class RoomLifeTest {
     annCreates(true);
     ann.ok("DELETE_ROOM", room);
 
-    bob.error("ROOM_EXISTS", "CREATE_ROOM", room);
-    bob.ok("CREATE_ROOM", "{'room':'%s','private':true}".formatted(name));
-    bob.ok("SET_PRIVATE", "{'room':'%s','private':false}".formatted(name));
+    bob.error("ROOM_EXISTS", "CREATE_ROOM", "{'room':'%s','private':true}".formatted(name));
+    ann.error("ROOM_EXISTS", "CREATE_ROOM", room);
+    ann.ok("CREATE_ROOM", "{'room':'%s','private':true}".formatted(name));
+    ann.ok("SET_PRIVATE", "{'room':'%s','private':false}".formatted(name));
   }
 
   @Test

@@ -108,6 +108,8 @@ final class RecentEventsTest {
               : isOf(r.conversation(), parties);
       case ChatEvent.RoomChanged c ->
           parties.contains(Party.room(c.room())) || parties.contains(Party.account(c.account()));
+      case ChatEvent.Renamed r ->
+          parties.contains(r.room() == 0 ? Party.ALL_ACCOUNTS : Party.room(r.room()));
       case ChatEvent.Announced a -> parties.contains(Party.ALL_ACCOUNTS);
       case ChatEvent.TokensRevoked t -> parties.contains(Party.account(t.account()));
     };

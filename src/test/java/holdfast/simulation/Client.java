@@ -411,6 +411,18 @@ final class Client {
       return request(
           draft.account(), draft.name(), key -> time -> draft.command().apply(time, key));
     }
+    if (made % 30 == 16 && hasVersion(Command.VERSION_1_6)) {
+      String name = "renamed" + self + "-" + made / 60 % 2;
+      Optional<Long> renamed = world.knownIds().anyRoom(random).filter(_ -> made % 60 == 16);
+      return request(
+          0,
+          "rename",
+          key ->
+              time ->
+                  renamed.isPresent()
+                      ? new Command.RenameRoom(time, key, renamed.get(), "#" + name)
+                      : new Command.RenameAccount(time, key, self, name));
+    }
     if (made % 15 == 8 && hasVersion(Command.VERSION_1_6)) {
       long other = world.knownIds().anyAccount(random).orElse(self);
       boolean remove = made % 2 == 1;

@@ -37,6 +37,8 @@ final class SimulationTest {
           "Withdraw",
           "SetAdministrator",
           "SetExternal",
+          "RenameAccount",
+          "RenameRoom",
           "CreateAccount",
           "ResetPassword",
           "DisableAccount",

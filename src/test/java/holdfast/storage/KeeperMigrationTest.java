@@ -44,6 +44,29 @@ final class KeeperMigrationTest {
     }
   }
 
+  @Test
+  void theUpgradeReservesADeletedPrivateRoomsNameForWhoDeletedIt(@TempDir Path directory) {
+    try (StoreFixture store = new StoreFixture(directory)) {
+      StoreFixture.save(
+          store.store, new HardState(StoreFixture.TERM, Optional.of(new ServerId(2))));
+      store.write(new Command.Found(1, "c0ffee", new byte[32], Command.VERSION_1_5));
+      long ann =
+          done(store, new Command.CreateAccount(1, request(0, "a", ""), "ann", "hash", false));
+      long eve =
+          done(store, new Command.CreateAccount(1, request(0, "b", ""), "eve", "hash", false));
+      long room = done(store, new Command.CreateRoom(1, request(ann, "c", ""), "#hr", "", true));
+      done(store, new Command.DeleteRoom(1, request(ann, "d", ""), room));
+
+      store.write(new Command.Members(1, false, Command.VERSION_1_6));
+
+      Outcome taken =
+          store.write(new Command.CreateRoom(1, request(eve, "e", ""), "#hr", "", true)).outcome();
+      assertEquals(
+          RejectionCode.ROOM_EXISTS, assertInstanceOf(Outcome.Rejected.class, taken).code());
+      done(store, new Command.CreateRoom(1, request(ann, "f", ""), "#hr", "", true));
+    }
+  }
+
   private static long done(StoreFixture store, Command command) {
     return assertInstanceOf(Outcome.Done.class, store.write(command).outcome()).id();
   }

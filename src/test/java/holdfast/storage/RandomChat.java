@@ -53,7 +53,10 @@ public final class RandomChat {
     RequestKey request = request(actor);
     return switch (random.nextInt(44)) {
       case 0 -> register();
-      case 1 -> new Command.LogoutAll(time, request);
+      case 1 ->
+          requests % 3 == 0 || model.state().commandVersion() < Command.VERSION_1_6
+              ? new Command.LogoutAll(time, request)
+              : rename(request);
       case 2 -> new Command.Seen(time, List.of(actor, pick(model.accountIds())));
       case 3 ->
           new Command.CreateRoom(
@@ -239,6 +242,18 @@ public final class RandomChat {
               time,
               List.of(new Command.SeenSession(account, generation, session, "browser", time)));
     };
+  }
+
+  /// Renames an account or a room, often to a name that is or was taken.
+  private Command rename(RequestKey request) {
+    long actor = request.account();
+    return requests % 3 == 1
+        ? new Command.RenameAccount(time, request(0), actor, "renamed" + random.nextInt(4))
+        : new Command.RenameRoom(
+            time,
+            requests % 2 == 0 ? request : request(0),
+            roomOf(actor),
+            "#r" + random.nextInt(9));
   }
 
   private Command describe(RequestKey request, long room) {

@@ -84,6 +84,7 @@ final class RandomWrites {
       UNBAN {'room':'$room','username':'$user'}
       SET_ROLE {'room':'$room','username':'$user','role':'$role'}
       SET_TOPIC {'room':'$room','topic':'topic $n'}
+      RENAME_ROOM {'room':'$room','name':'#$new'}
       SET_PRIVATE {'room':'$room','private':$flag}
       PIN {'room':'$room','seq':$n}
       UNPIN {'room':'$room','seq':$n}
@@ -119,6 +120,8 @@ final class RandomWrites {
       ANNOUNCE {'text':'news $n'}
       REMOVE_FILES {'files':['$secret']}
       SET_SSO_REQUIRED {'required':$flag}
+      RENAME_ACCOUNT {'username':'$user','name':'$new'}
+      RENAME_ANY_ROOM {'room':'$room','name':'$room'}
       SET_EXTERNAL {'username':'$user','remove':$flag}
       ISSUE_EXTERNAL_LINK {'invite_code':'$code','rooms':['$room']}
       SET_SSO_EXEMPT {'username':'$user','remove':$flag}

@@ -201,6 +201,8 @@ public class CommandCodecTest {
         new Command.SetSsoRequired(TIME, BY_OPERATOR, true),
         new Command.SetSsoExempt(TIME, BY_OPERATOR, 7, false),
         new Command.EraseAccount(TIME, BY_OPERATOR, 7, List.of(3L), true),
+        new Command.RenameAccount(TIME, BY_OPERATOR, 7, "robert"),
+        new Command.RenameRoom(TIME, BY_ALICE, 9, "#s"),
         new Command.SetExternal(TIME, BY_OPERATOR, 7, false),
         new Command.AddAccounts(TIME, BY_OPERATOR, 9, List.of(3L, LARGE_ID)),
         new Command.SetDefaultRoom(TIME, BY_OPERATOR, 9, false),

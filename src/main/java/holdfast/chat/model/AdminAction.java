@@ -34,6 +34,10 @@ public record AdminAction(
     END_SESSION,
     APPOINT_ADMINISTRATOR,
     DISMISS_ADMINISTRATOR,
+    /// `detail` is the account's name before.
+    RENAME_ACCOUNT,
+    /// `detail` is the room's name before, unless the room is private.
+    RENAME_ROOM,
     MAKE_EXTERNAL,
     END_EXTERNAL,
     /// A link for external accounts was created or updated. `detail` is its number of uses.

@@ -87,6 +87,8 @@ final class EventStream {
       case ServerEvent.Message message -> message(event, message);
       case ServerEvent.Room room ->
           isMissed(room.cursor()) ? missedRoom(event, room) : room(event, room);
+      case ServerEvent.Renamed renamed ->
+          renamed.name().startsWith("@") ? nick(renamed) : roomRenamed(renamed);
       case ServerEvent.Presence presence -> presence(event, presence);
       case ServerEvent.Announcement announcement -> {
         client.sendUnsolicited(
@@ -133,6 +135,38 @@ final class EventStream {
 
   private boolean isMissed(String cursor) {
     return !missedUntil.isEmpty() && !EventCursor.isAfter(cursor, missedUntil);
+  }
+
+  /// Reports a renamed account. A client learns its own nick at sign-in, so that is not replayed.
+  private byte[] nick(ServerEvent.Renamed event) {
+    String old = event.oldName().substring(1);
+    String name = event.name().substring(1);
+    if (name.equals(client.nick())) {
+      return NOTHING;
+    }
+    if (old.equals(client.nick())) {
+      client.setNick(name);
+    }
+    return new ServerLine(client.shared().source(old), "NICK", name).encode();
+  }
+
+  /// Moves the client to a renamed room with PART and JOIN, which every client understands. If it
+  /// has missed the event, it has joined the new name at sign-in.
+  private byte[] roomRenamed(ServerEvent.Renamed event) {
+    String name = event.name();
+    String old = event.oldName();
+    byte[] lines = new ServerLine(client.source(), "PART", old, "renamed to " + name).encode();
+    if (client.rooms().remove(old) && client.rooms().add(name)) {
+      lines =
+          join(lines, EventLines.of(client).join(client.nick(), client.isGuest(), name).encode());
+      client.sendUnsolicited(
+          0,
+          reply -> {
+            reply.awaitEvents(() -> {});
+            new RoomCommands(reply).topicAndNames(name);
+          });
+    }
+    return withPing(event.cursor(), lines);
   }
 
   private byte[] presence(SharedEvent event, ServerEvent.Presence presence) {
@@ -314,6 +348,10 @@ final class EventStream {
       String why = room.deleted() ? "the room was deleted" : how;
       lines = new ServerLine(client.source(), "PART", name, why + " while disconnected").encode();
       client.chargeState();
+    } else if (room.deleted() && client.rooms().contains(name)) {
+      String text =
+          name + " was deleted while you were disconnected. This is another room with that name";
+      lines = new ServerLine(client.server(), "NOTICE", name, text).encode();
     }
     return withPing(room.cursor(), lines);
   }

@@ -70,6 +70,7 @@ enum Numeric {
   ALREADY_REGISTERED(462, "You may not reregister"),
   BAD_PASSWORD(464, ""),
   UNKNOWN_MODE(472, "is not a mode of this server"),
+  FORWARDED(470, "This room was renamed"),
   INVITE_ONLY(473, "Cannot join channel (+i): ask to be invited"),
   BANNED(474, "Cannot join channel (+b): you are banned"),
   NOT_OPERATOR(482, ""),

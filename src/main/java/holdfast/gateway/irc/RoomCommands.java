@@ -111,6 +111,12 @@ final class RoomCommands {
               .formatted(room));
       return;
     }
+    Optional<String> current = roomInfo(room).map(OkPayload.RoomInfo::room);
+    if (current.filter(name -> !name.equals(room)).isPresent()) {
+      reply.numeric(Numeric.FORWARDED, room, current.get());
+      current.filter(name -> !client.rooms().contains(name)).ifPresent(this::join);
+      return;
+    }
     try {
       if (enter(new ClientRequest.JoinRoom(client.newWrite(), room), room)
           || enter(new ClientRequest.CreateRoom(client.newWrite(), room, "", false), room)

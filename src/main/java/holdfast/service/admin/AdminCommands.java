@@ -76,6 +76,15 @@ final class AdminCommands {
               UNSTAMPED, key, create.username(), hasher.hash(create.password(), HASHING_ORIGIN));
       case UserAdmin.SetAdministrator set ->
           new Command.SetAdministrator(UNSTAMPED, key, names.account(set.username()), set.remove());
+      case UserAdmin.RenameAccount rename ->
+          new Command.RenameAccount(
+              UNSTAMPED, key, names.account(rename.username()), rename.name());
+      case UserAdmin.RenameAnyRoom rename ->
+          new Command.RenameRoom(
+              UNSTAMPED,
+              key,
+              names.forWrite(key).administeredRoom(rename.room(), 0),
+              rename.name());
       case UserAdmin.SetExternal set ->
           new Command.SetExternal(UNSTAMPED, key, names.account(set.username()), set.remove());
       case UserAdmin.SetRegistration set ->

@@ -162,13 +162,19 @@ final class ImportRequests {
                   it.isVacant(
                       rows.rows().roomOptions(it.id()), rows.lastSeq(ConversationId.room(it.id()))))
               .isPresent();
-      return new OkPayload.ImportName(room.isPresent(), false, room.map(Room::isPrivate), isVacant);
+      // A room of an abandoned import has had no owner, and may be imported again.
+      boolean isReserved = rows.rows().lastOwners(name).filter(all -> !all.isEmpty()).isPresent();
+      return new OkPayload.ImportName(
+          room.isPresent() || isReserved, false, room.map(Room::isPrivate), isVacant);
     }
     String[] names = name.split(" ", 2);
     Optional<Account> first = rows.rows().accountNamed(names[0]);
     if (names.length == 1) {
       return new OkPayload.ImportName(
-          first.isPresent(), first.filter(Account::isPerson).isPresent(), Optional.empty(), false);
+          rows.rows().isUsernameTaken(names[0]),
+          first.filter(Account::isPerson).isPresent(),
+          Optional.empty(),
+          false);
     }
     Optional<Account> second = rows.rows().accountNamed(names[1]);
     boolean isTaken =

@@ -633,7 +633,11 @@ public final class Queries {
                   .isPresent(),
               isNamedByOwner ? reads.run(view -> view.rooms().deletedMessages(row.room().id())) : 0,
               isOnHold,
-              isOnHold ? 0 : retentionDays);
+              isOnHold ? 0 : retentionDays,
+              Optional.of(Long.toString(row.room().id(), Character.MAX_RADIX))
+                  .filter(_ ->
+                      !request.pattern().contains("*")
+                          && reads.run(view -> view.rooms().isReused(request.pattern()))));
       bytes += budget.bytesOf(shown);
       if (!rooms.isEmpty() && bytes > budget.pageBytes()) {
         return new OkPayload.Rooms(rooms, true);

@@ -118,6 +118,9 @@ public final class AuditLog {
           Optional.of("end session " + r.session() + " of " + r.username());
       case UserAdmin.CreateAccount r -> Optional.of("create account " + r.username());
       case UserAdmin.CreateAdministrator r -> Optional.of("create administrator " + r.username());
+      case UserAdmin.RenameAccount r ->
+          Optional.of("rename account " + r.username() + " to " + r.name());
+      case UserAdmin.RenameAnyRoom r -> Optional.of("rename room " + r.room() + " to " + r.name());
       case UserAdmin.SetExternal r ->
           Optional.of("make %s %s".formatted(r.username(), r.remove() ? "ordinary" : "external"));
       case UserAdmin.IssueExternalLink r ->

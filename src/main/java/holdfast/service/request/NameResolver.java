@@ -96,7 +96,7 @@ public final class NameResolver {
     } catch (RequestRejectedException e) {
       return reads
           .roomNamed(name)
-          .filter(room -> !isReplacement(room.id()))
+          .filter(room -> !isReplacement(room.id(), name))
           .map(room -> ConversationId.room(room.id()))
           .filter(room -> seqs.stream().allMatch(seq -> hasWritten(login, room, seq)))
           .orElseThrow(() -> e);
@@ -111,8 +111,9 @@ public final class NameResolver {
   }
 
   /// Returns whether the room has taken the name of the one for which the request was written.
-  private boolean isReplacement(long room) {
-    return room > since && reads.run(view -> view.rooms().hasReplacedAnother(room, since));
+  private boolean isReplacement(long room, String name) {
+    return Math.max(room, nameCache.lastRoomRename()) > since
+        && reads.run(view -> view.rooms().hasReplacedAnother(room, name, since));
   }
 
   /// Returns whether the login may see and join the room without an invitation.
@@ -171,7 +172,7 @@ public final class NameResolver {
   }
 
   private long unlessReplaced(long room, String name) throws RequestRejectedException {
-    if (isReplacement(room)) {
+    if (isReplacement(room, name)) {
       throw RequestRejectedException.roomReplaced(name);
     }
     return room;
@@ -196,9 +197,8 @@ public final class NameResolver {
   /// rooms.
   public List<Long> existingRooms(List<String> names) {
     return names.stream()
-        .flatMap(name -> reads.roomNamed(name).stream())
-        .map(Room::id)
-        .filter(room -> !isReplacement(room))
+        .flatMap(name ->
+            reads.roomNamed(name).map(Room::id).filter(room -> !isReplacement(room, name)).stream())
         .toList();
   }
 

@@ -280,6 +280,9 @@ public final class WriteCommands {
       case ClientRequest.SetTopic set ->
           new Command.SetTopic(
               UNSTAMPED, key, names.forWrite(key).room(set.room(), login), set.topic());
+      case ClientRequest.RenameRoom rename ->
+          new Command.RenameRoom(
+              UNSTAMPED, key, names.forWrite(key).room(rename.room(), login), rename.name());
       case ClientRequest.SetPrivate set ->
           new Command.SetPrivate(
               UNSTAMPED, key, names.forWrite(key).room(set.room(), login), set.isPrivate());

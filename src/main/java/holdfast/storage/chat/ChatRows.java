@@ -239,6 +239,11 @@ public final class ChatRows {
         .or(() -> new FormerNameRows(main).room(name).flatMap(this::room));
   }
 
+  /// See `NameState.lastOwners`.
+  public Optional<List<Long>> lastOwners(String room) {
+    return new FormerNameRows(main).lastOwners(room);
+  }
+
   /// Checks that a row found through an index has the name that was looked up. Throws if the name
   /// differs, because a corrupt index could otherwise send a message to the wrong recipient.
   /// Returns true if the name matches, so that the method can be used as a filter.

@@ -1,5 +1,6 @@
 package holdfast.storage.chat;
 
+import holdfast.chat.ChatEvent;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
@@ -8,6 +9,13 @@ import java.util.Optional;
 /// Reads and writes the table `former_name`; see `NameState`. Before schema version 6, it reads as
 /// empty.
 public final class FormerNameRows {
+  /// Selects the closed rooms that had the name or alias `?1`.
+  private static final String CLOSED_ROOMS =
+      """
+      FROM room WHERE closed > 0 AND id IN (SELECT id FROM room WHERE name = ?1 AND closed > 0
+        UNION ALL SELECT room FROM former_name WHERE name = ?1)
+      """;
+
   private final Sqlite main;
 
   public FormerNameRows(Sqlite main) {
@@ -57,6 +65,50 @@ public final class FormerNameRows {
             .with(owner)
             .list(row -> row.getString(1))
         : List.of();
+  }
+
+  /// See `NameState.lastOwners`.
+  public Optional<List<Long>> lastOwners(String name) {
+    if (!exists()) {
+      return Optional.empty();
+    }
+    return main.query(
+            "SELECT private, last_owners "
+                + CLOSED_ROOMS
+                + "ORDER BY closing DESC, id DESC LIMIT 1")
+        .set(1, name)
+        .first(row ->
+            row.getBoolean(1)
+                ? Optional.of(ChatRows.ids(row.getString(2)))
+                : Optional.<List<Long>>empty())
+        .flatMap(owners -> owners);
+  }
+
+  /// Returns whether a room with this name or alias was closed after the command `since`. Requires
+  /// schema version 6.
+  boolean isClosedAfter(String name, long since) {
+    return main.query("SELECT EXISTS (SELECT 1 " + CLOSED_ROOMS + "AND closing > ?2)")
+            .set(1, name)
+            .set(2, since)
+            .number()
+        > 0;
+  }
+
+  /// Returns up to `limit` renames by the commands `from` to `to`, in log order: those of accounts,
+  /// and those of `rooms`, which is a JSON array.
+  List<ChatEvent.Renamed> events(long from, long to, String rooms, int limit) {
+    if (!exists()) {
+      return List.of();
+    }
+    return main.query(
+            "SELECT id, part, account, room, name FROM former_name WHERE id BETWEEN ?1 AND ?2"
+                + " AND NOT retired AND (room = 0 OR room IN (SELECT value FROM json_each(?4)))"
+                + " ORDER BY id, part LIMIT ?3")
+        .with(from, to, limit)
+        .set(4, rooms)
+        .list(row ->
+            new ChatEvent.Renamed(
+                row.getLong(1), row.getInt(2), row.getLong(3), row.getLong(4), row.getString(5)));
   }
 
   /// Records a rename of either an account or a room; the other id is 0.

@@ -193,7 +193,11 @@ public final class ListReads {
                 + " AND password_hash <> '"
                 + Webhook.NO_PASSWORD
                 + "' ORDER BY username LIMIT ?5");
-    setNames(users, pattern, after, limit);
+    setNames(
+        users,
+        new ChatRows(main).accountNamed(pattern).map(Account::username).orElse(pattern),
+        after,
+        limit);
     users.set(6, folded).set(7, viewer);
     return Page.cut(users.list(ChatRows::readAccount), limit);
   }
@@ -260,13 +264,18 @@ public final class ListReads {
                 + " OR inside OR invited OR "
                 + RoomReads.mayReturn(main, "?6")
                 + ") ORDER BY name LIMIT ?5");
-    setNames(rooms, pattern, after, limit);
+    setNames(rooms, withoutRoomAlias(pattern), after, limit);
     rooms.set(6, account);
     List<RoomRow> found =
         rooms.list(row ->
             new RoomRow(
                 ChatRows.readRoom(row), row.getLong(7), row.getBoolean(8), row.getBoolean(9)));
     return Page.cut(found, limit);
+  }
+
+  /// Returns the room's current name if the pattern is an alias, and otherwise the pattern.
+  private String withoutRoomAlias(String pattern) {
+    return new ChatRows(main).roomNamed(pattern).map(Room::name).orElse(pattern);
   }
 
   /// Maps each room that has enabled external members to their number.
@@ -294,7 +303,7 @@ public final class ListReads {
                 + " FROM room r WHERE closed = 0 AND name > ?1 AND name >= ?2 AND name < ?3"
                 + " AND name GLOB ?4 AND (private = 0 OR ?6 = 0 OR EXISTS (SELECT 1 FROM room_member m"
                 + " WHERE m.room = r.id AND m.account = ?6)) ORDER BY name LIMIT ?5");
-    setNames(rooms, pattern, after, limit);
+    setNames(rooms, withoutRoomAlias(pattern), after, limit);
     return Page.cut(rooms.set(6, viewer).list(ChatRows::readRoom), limit);
   }
 

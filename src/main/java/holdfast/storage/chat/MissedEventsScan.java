@@ -86,6 +86,7 @@ public final class MissedEventsScan {
     readMarks(filter, range, limit);
     readRoomEvents(filter, range, limit);
     readAnnouncements(filter, range, limit);
+    readRenames(filter, range, limit);
     return range.page(upToId, limit);
   }
 
@@ -361,6 +362,19 @@ public final class MissedEventsScan {
       range.limitTo(found.getLast().id());
     }
     found.stream().filter(filter::accepts).forEach(range.events::add);
+  }
+
+  private void readRenames(EventFilter filter, ScanRange range, int limit) {
+    int rowsMax = limit + ROWS_EXTRA;
+    List<ChatEvent.Renamed> found =
+        new FormerNameRows(main).events(range.fromUnfinished(), range.to, rooms(filter), rowsMax);
+    if (found.size() == rowsMax) {
+      range.limitTo(found.getLast().id());
+    }
+    Visibility visibility = new Visibility(new VisibilityReads(main, index));
+    found.stream()
+        .filter(event -> filter.accepts(event) && visibility.receives(filter.account(), event))
+        .forEach(range.events::add);
   }
 
   /// Returns the ids of the account's rooms as a JSON array, for use as an SQL parameter.

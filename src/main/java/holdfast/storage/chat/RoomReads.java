@@ -84,8 +84,12 @@ public final class RoomReads {
             .orElse(false);
   }
 
-  /// Returns whether another room with the name of `room` was closed after the command `since`.
-  public boolean hasReplacedAnother(long room, long since) {
+  /// Returns whether another room that had `name`, a name or alias of `room`, was closed after the
+  /// command `since`.
+  public boolean hasReplacedAnother(long room, String name, long since) {
+    if (Schema.isAtLeast(main, Schema.VERSION_1_6)) {
+      return new FormerNameRows(main).isClosedAfter(name, since);
+    }
     return main.query(
                 """
                 SELECT EXISTS (SELECT 1 FROM (SELECT max(id) AS old FROM room WHERE closed > 0
@@ -96,6 +100,12 @@ public final class RoomReads {
             .with(room, since)
             .number()
         > 0;
+  }
+
+  /// Returns whether a room that had this name or alias has been closed.
+  public boolean isReused(String name) {
+    return Schema.isAtLeast(main, Schema.VERSION_1_6)
+        && new FormerNameRows(main).isClosedAfter(name, 0);
   }
 
   /// Returns a page of the open rooms, ordered by name.

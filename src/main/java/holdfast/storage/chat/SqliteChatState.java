@@ -725,9 +725,10 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public List<Long> accountsWithPreference(String name) {
+    // The second condition selects the index.
     return main.query(
-            "SELECT id FROM account a CROSS JOIN preference p ON p.account = a.id"
-                + " WHERE p.name = ? ORDER BY id")
+            "SELECT account FROM preference INDEXED BY preference_about_account"
+                + " WHERE name = ? AND (name = 'ignore' OR instr(name, '@') > 0) ORDER BY account")
         .set(1, name)
         .list(row -> row.getLong(1));
   }
@@ -758,6 +759,17 @@ public final class SqliteChatState implements ChatState {
                 + " AND account IN (SELECT account FROM room_member WHERE room = ?1)")
         .set(1, room)
         .set(2, name)
+        .update();
+  }
+
+  @Override
+  public void movePreferenceOfMembers(long room, String from, String to) {
+    main.query(
+            "UPDATE OR REPLACE preference SET name = ?3 WHERE name = ?2"
+                + " AND account IN (SELECT account FROM room_member WHERE room = ?1)")
+        .set(1, room)
+        .set(2, from)
+        .set(3, to)
         .update();
   }
 
@@ -810,6 +822,17 @@ public final class SqliteChatState implements ChatState {
   public void renameRoom(long id, int part, long room, String newName) {
     formerNames.add(id, part, 0, room, room(room).orElseThrow().name(), newName);
     updateOneRow(updateRoom(room, "name = ?2").set(2, newName));
+  }
+
+  @Override
+  public void setLastOwners(long room, long id, List<Long> owners) {
+    String text = owners.stream().map(Object::toString).collect(Collectors.joining(" "));
+    updateOneRow(updateRoom(room, "closing = ?2, last_owners = ?3").set(2, id).set(3, text));
+  }
+
+  @Override
+  public Optional<List<Long>> lastOwners(String name) {
+    return formerNames.lastOwners(name);
   }
 
   @Override

@@ -259,6 +259,9 @@ final class SchemaSteps {
               // See ChatState.setJoinedSeq.
               new Column("room_member", "joined_seq", "INTEGER", "0"),
               new Column("room_option", "reserves_all", "INTEGER", "0"),
+              // The command that closed the room, and its last owners, separated by spaces.
+              new Column("room", "closing", "INTEGER", "0"),
+              new Column("room", "last_owners", "TEXT", "''"),
               // See InviteCode. The ids are separated by spaces.
               new Column("invite_code", "external_rooms", "TEXT", "''")),
           """
@@ -275,6 +278,12 @@ final class SchemaSteps {
           CREATE INDEX former_name_by_name ON former_name(name);
           CREATE INDEX former_name_of_account ON former_name(account) WHERE account <> 0;
           CREATE INDEX former_name_of_room ON former_name(room) WHERE room <> 0;
+          -- Of a room closed earlier, only the account that deleted it or left it last is known.
+          UPDATE room SET closing = e.id, last_owners = iif(e.account = 0, '', CAST(e.account AS TEXT))
+            FROM (SELECT room, max(id) AS id, account FROM room_event WHERE change = 'CLOSED'
+              GROUP BY room) e WHERE e.room = room.id;
+          CREATE INDEX preference_about_account ON preference(name)
+            WHERE name = 'ignore' OR instr(name, '@') > 0;
           -- See KeeperRules.onOwnerDisabled. role 2: owner.
           UPDATE room SET keeper = 0, keeper_role = 0 WHERE keeper <> 0 AND EXISTS (
             SELECT 1 FROM room_member m CROSS JOIN account a ON a.id = m.account

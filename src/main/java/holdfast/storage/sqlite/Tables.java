@@ -78,7 +78,7 @@ public final class Tables {
         responsible:kept password_issuer:kept
       room | MUTABLE | 1 | grows with rooms, including closed ones
         id name topic private closed:time members pins archiver:kept keeper:kept keeper_role
-        guests_only on_hold
+        closing last_owners guests_only on_hold
       room_member | MUTABLE | 1 | ChatLimits.roomMembersMax per room
         room:kept account:kept role joined joined_seq
       invitation | MUTABLE | 1 | ChatLimits.invitationsMax per room

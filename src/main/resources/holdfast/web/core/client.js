@@ -10,12 +10,13 @@ import { Mentions } from './mentions.js';
 import { fromServer, isInMainView } from './messages.js';
 import { Profiles } from './profiles.js';
 import { canMarkRead, positionAfter, readPositions } from './read-position.js';
+import { currentName, withRenamed } from './renames.js';
 import { Requests } from './requests.js';
 import { Room } from './room.js';
 import { Servers } from './servers.js';
 import { Session } from './session.js';
 import { INITIAL } from './model.js';
-import { announced, loadedOf, outdated, withPreference } from './state.js';
+import { announced, conversationOf, loadedOf, outdated, withPreference } from './state.js';
 import { Storage } from './storage.js';
 import { Store } from './store.js';
 import { Sync } from './sync.js';
@@ -374,8 +375,41 @@ class Client {
     if (this.#session.read()) {
       this.#endAccount();
       if (this.#session.token) this.#beginAccount();
-    }
+    } else if (this.#session.token) this.#setOwnName(this.#session.username);
     if (this.#session.token !== token) this.#connector.restart();
+  }
+
+  // ---- renames
+
+  #setOwnName(username) {
+    const { me } = this.state;
+    if (!me || me === username) return;
+    this.#session.rename(username);
+    this.#store.change({ me: username });
+    this.#unsent.renameAccount(me, username);
+    this.#move(`@${me}`, `@${username}`);
+  }
+
+  #move(from, to) {
+    this.renameUnsent(from, to);
+    this.#store.set(withRenamed(this.state, from, to));
+  }
+
+  // Moves a conversation that is not in the list to its current name, if `name` is an alias.
+  async followAlias(name) {
+    const { me } = this.state;
+    const current = await currentName((type, payload) => this.#sync.read(type, payload), name).catch(() => name);
+    if (current !== name && this.state.me === me) this.#move(name, current);
+  }
+
+  // Finds the unsent text whose account or conversation was renamed while this browser got no events.
+  async #followUnsent() {
+    for (const account of this.#unsent.otherAccounts()) {
+      const current = await currentName((type, payload) => this.#sync.read(type, payload), `@${account}`);
+      if (current === `@${this.state.me}`) this.#unsent.renameAccount(account, this.state.me);
+    }
+    for (const name of Object.keys(this.state.unsent))
+      if (!conversationOf(this.state, name)) await this.followAlias(name);
   }
 
   // ---- connection
@@ -395,6 +429,7 @@ class Client {
     this.#requests.use(connection);
     if (!login) return;
     this.#files.clearLinks();
+    this.#setOwnName(login.username);
     this.#session.storeToken(login.token, login.guest === true);
     this.#store.change({
       isGuest: this.#session.isGuest,
@@ -449,7 +484,7 @@ class Client {
   }
 
   #load() {
-    Promise.all([this.#sync.load(), this.#mentions.load()]).catch(() => {});
+    Promise.all([this.#sync.load().then(() => this.#followUnsent()), this.#mentions.load()]).catch(() => {});
   }
 
   // Reloads all state. `isReset` means that the cached state is invalid, for example after a restore.
@@ -469,6 +504,10 @@ class Client {
       this.#store.change({ servers: this.#servers.list });
       this.#showPrimary(event.primary != null);
       return this.#showConnection(this.state.connection.status, this.state.connection.server, event.solo === true);
+    }
+    if (type === 'RENAMED') {
+      if (event.old_name === `@${this.state.me}`) this.#setOwnName(event.name.slice(1));
+      this.renameUnsent(event.old_name, event.name);
     }
     this.#followUps.onEvent(type, event);
     // An unconfirmed change is newer than the value in the event.

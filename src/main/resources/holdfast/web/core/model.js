@@ -96,7 +96,7 @@ export function opened(name, visit) {
     visit,
     status: 'loading',
     error: null,
-    /** @type {string} The conversation's new name, once the other user, a guest, has left. */
+    /** @type {string} The conversation's new name, after a rename, or once the other user, a guest, has left. */
     movedTo: null,
     /** @type {Message[]} */
     messages: [],
@@ -112,7 +112,7 @@ export function opened(name, visit) {
     // True if the user chose "Mark as unread" since opening this conversation. Reading then does not clear the mark.
     keepsMark: false,
     /** @type {{ topic: string, private: boolean, role: string | null, memberCount: number, external?: boolean,
-     *   reservesAll?: boolean, isAllDenied?: boolean }} */
+     *   instance?: string, reservesAll?: boolean, isAllDenied?: boolean }} */
     room: null,
     /** @type {Protocol.MemberInfo[]} All members, once something needs them. */
     members: null,

@@ -84,6 +84,7 @@ export class Room {
         private: isPrivate,
         role,
         memberCount,
+        ...(room.instance && { instance: room.instance }),
         ...(room.external && { external: true }),
         ...(room.reserve_all && { reservesAll: true }),
         ...(room.all_denied && { isAllDenied: true }),

@@ -22,11 +22,20 @@ export class Session {
   read() {
     const stored = this.#storage.get('session');
     const before = this.username;
+    const isSameSession = Boolean(this.token) && stored?.token === this.token;
     this.username = stored?.username ?? null;
     this.token = stored?.token ?? null;
     this.isGuest = stored?.guest === true;
-    if (this.username !== before) this.cursor = null;
-    return this.username !== before;
+    const isOtherAccount = this.username !== before && !isSameSession;
+    if (isOtherAccount) this.cursor = null;
+    return isOtherAccount;
+  }
+
+  // Records the account's new name, unless another tab has ended the session.
+  rename(username) {
+    const stored = this.#storage.get('session');
+    if (stored?.username === this.username) this.#storage.set('session', { ...stored, username });
+    this.username = username;
   }
 
   // The account that is signed in now, even if this tab has not yet read another tab's change.

@@ -13,6 +13,7 @@ import {
   withReplyCounted,
 } from './messages.js';
 import { fromConversation, UNREAD_LISTED_MAX } from './model.js';
+import { withRenamed } from './renames.js';
 import { firstUnreadSeq, isIgnored, unreadOf } from './unread.js';
 
 // Pure reducers that compute the next state from the current state and an event. They are idempotent, because any event
@@ -185,6 +186,8 @@ export function onEvent(state, type, event, isWatched) {
       return withPreference(state, event.name, event.value);
     case 'ROOM':
       return onRoom(event.gone ? onGuestGone(state, event) : state, event);
+    case 'RENAMED':
+      return withRenamed(state, event.old_name, event.name);
     case 'PROFILE':
       return onProfile(state, event.username);
     case 'ANNOUNCEMENT':

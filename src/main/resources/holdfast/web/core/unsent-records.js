@@ -168,10 +168,36 @@ export class UnsentRecords {
     }
   }
 
+  /**
+   * Moves the records that were written under a former name to the account, which is now named `to`.
+   *
+   * @param {string} from
+   * @param {string} to
+   */
+  renameAccount(from, to) {
+    const isSignedInAsOld = this.#account === from;
+    for (const record of this.#all().filter(each => each.account === from))
+      this.#storage.set(UNSENT_PREFIX + record.key, { ...record, account: to });
+    this.#account = to;
+    if (isSignedInAsOld) this.refresh();
+    else this.open(to);
+  }
+
+  /** Returns the other names under which records are stored. */
+  otherAccounts() {
+    return [...new Set(this.#all().map(each => each.account))].filter(account => account !== this.#account);
+  }
+
+  /** @returns {Unsent[]} */
+  #all() {
+    return this.#storage.names(UNSENT_PREFIX).flatMap(name => this.#storage.get(name) ?? []);
+  }
+
   /** @returns {Unsent[]} */
   #stored() {
-    const all = this.#storage.names(UNSENT_PREFIX).map(name => this.#storage.get(name));
-    return all.filter(record => record?.account === this.#account).sort(byTime);
+    return this.#all()
+      .filter(record => record.account === this.#account)
+      .sort(byTime);
   }
 
   /** @param {string} account */

@@ -11,6 +11,7 @@ import { askToDeleteRoom, countMessages } from './delete-room.js';
 import { attempt } from './message.js';
 import { Bans, Invite, Members } from './members.js';
 import { Panel } from './panel.js';
+import { RenameForm } from './rename.js';
 import { useUser } from './person.js';
 import { Retention } from './retention.js';
 import { TITLE_MAX } from './rooms.js';
@@ -36,7 +37,7 @@ function AboutRoom({ open }) {
     <${Topic} name=${name} room=${room} />
     <${Retention} key=${name} name=${name} />
     <${Mute} name=${name} />
-    ${room?.role === 'owner' && html`<${Title} key=${name} name=${name} /><${Posting} name=${name} /><${Privacy} name=${name} isPrivate=${room.private} />`}
+    ${room?.role === 'owner' && html`<${Name} name=${name} /><${Title} key=${name} name=${name} /><${Posting} name=${name} /><${Privacy} name=${name} isPrivate=${room.private} />`}
     <${Members} open=${open} />
     ${isGroup && !canModerate(room) && open.invited.length > 0 && html`<section><h3>Invited</h3><p>${open.invited.join(', ')}</p></section>`}
     ${canModerate(room) && html`
@@ -149,6 +150,12 @@ function Mute({ name }) {
 
 const setRoom = (room, options) => attempt(client.request('SET_ROOM', { room, ...options }, { write: true }));
 
+function Name({ name }) {
+  const rename = wanted => attempt(client.request('RENAME_ROOM', { room: name, name: `#${wanted}` }, { write: true }));
+  return html`<${RenameForm} label="Room name" name=${name.slice(1)} rename=${rename}
+    hint="Links and scripts that use ${name} keep working." />`;
+}
+
 function Title({ name }) {
   const saved = useChat(state => conversationOf(state, name)?.title ?? '');
   // Keeps the user's input even if the saved title loads or changes in the meantime.
@@ -163,7 +170,7 @@ function Title({ name }) {
       <form class="with-button" onSubmit=${save}>
         <input class="input" aria-label="Title" placeholder=${name} dir="auto" maxlength=${TITLE_MAX}
           autocomplete="off" value=${draft ?? saved} onInput=${event => setDraft(event.target.value)} />
-        <button class="button">Rename</button>
+        <button class="button">Set title</button>
       </form>
     </section>`;
 }

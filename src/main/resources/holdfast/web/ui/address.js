@@ -8,6 +8,7 @@ import { useLayoutEffect, useState } from '/lib/preact.js';
 
 const PANELS = ['about', 'pins']; // Panels that can be shown beside a conversation.
 const PLACES_MAX = 100;
+const INSTANCE = /\?in=(\w+)$/; // Ends a link to a message in a room whose name another room had before.
 
 export const LAST_OPEN = 'last-open'; // Storage key: the conversation to open at startup.
 const SESSIONS = 'sessions'; // Storage key: the number of sessions that have ended in this tab.
@@ -20,7 +21,8 @@ const places = new Map();
 export const inviteCodeIn = text => /#\/join\/([\w.-]+)/.exec(text)?.[1] ?? text.trim();
 
 /** Returns { page: 'list' | 'conversation' | 'join' | 'claim' | 'ticket' | 'search' | 'mentions' | 'admin', … }. */
-export function parseAddress(hash) {
+export function parseAddress(address) {
+  const hash = address.replace(INSTANCE, '');
   const [first = '', second = '', root = '', reply = ''] = hash
     .replace(/^#?\/?/, '')
     .split('/')
@@ -68,10 +70,22 @@ export const threadAddress = (name, root, reply = null) =>
 /** Returns the address of a message. For a reply in a room, the address opens its thread. */
 export const messageAddress = (name, { seq, root = null }) =>
   root && name.startsWith('#') ? threadAddress(name, root, seq) : conversationAddress(name, seq);
+/** Returns the room's `instance` for which an address was made, if it has one. */
+export const instanceIn = address => INSTANCE.exec(address)?.[1];
+export const withInstance = (address, instance = undefined) =>
+  address.replace(INSTANCE, '') + (instance ? `?in=${instance}` : '');
+/** Returns the same view of a conversation under its new name. */
+export const movedAddress = (address, name) =>
+  withInstance(address).replace(/^#\/?[^/]*/, () => conversationAddress(name));
 export const MENTIONS_ADDRESS = '#/-/mentions';
 export const adminAddress = (section, item = '') => `#/-/admin/${section}${item && '/' + encodeURIComponent(item)}`;
 
 export const searchAddress = query => `#/search/${encodeURIComponent(query)}`;
+
+let ownAddress = null;
+
+/** Returns whether this page has built the current address. Any other may be old, such as a link in a message. */
+export const isOwnAddress = () => location.hash === ownAddress;
 
 let choices = 0; // Counts the actions with which the user has chosen where to read or write.
 
@@ -89,7 +103,8 @@ export function beginNavigation() {
  * Shows an address, or shows the current one again. Assigning `location.hash` would take effect only in a later task,
  * and keys pressed before that would go to the previous conversation.
  */
-export function go(address, { replace = false } = {}) {
+export function go(address, { replace = false, isForeign = false } = {}) {
+  ownAddress = isForeign ? null : new URL(address, location.href).hash;
   const oldURL = location.href;
   const newURL = new URL(address, oldURL).href;
   const isNewEntry = newURL !== oldURL && !replace;
@@ -136,7 +151,10 @@ export function useAddress() {
   // A layout effect, or a change of address before the next frame would be missed.
   useLayoutEffect(() => {
     const read = event => {
-      if (event.isTrusted) choices++;
+      if (event.isTrusted) {
+        choices++;
+        ownAddress = null;
+      }
       const hasMoved = event.newURL === location.href;
       const entry = recordOrigin(hasMoved ? new URL(event.oldURL).hash : null);
       setAddress(current(entry, hasMoved ? places.get(entry) : null));

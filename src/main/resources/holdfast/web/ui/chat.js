@@ -4,7 +4,16 @@ import { deviceStorage } from '../core/storage.js';
 import { alertCount } from '../core/unread.js';
 import { html, useEffect, useLayoutEffect } from '/lib/preact.js';
 import { client, title, useChat } from './client.js';
-import { beginNavigation, conversationAddress, go, LAST_OPEN, parseAddress, threadAddress, WIDE } from './address.js';
+import {
+  beginNavigation,
+  conversationAddress,
+  go,
+  LAST_OPEN,
+  parseAddress,
+  threadAddress,
+  WIDE,
+  withInstance,
+} from './address.js';
 import { linkOrigin } from './links.js';
 import { Announcement } from './announcement.js';
 import { Conversation } from './conversation.js';
@@ -12,6 +21,7 @@ import { Admin, Search } from './deferred.js';
 import { followInvitation } from './invitation.js';
 import { handleKey } from './keys.js';
 import { Mentions } from './mentions.js';
+import { checkLink, useInstanceInAddress, whenLinkChecked } from './message-links.js';
 import { followMessages, Offer, usePush } from './notifications.js';
 import { openPeople, openRooms } from './open.js';
 import { badge } from './parts.js';
@@ -32,7 +42,7 @@ function followLink(event) {
     [location.origin, linkOrigin(), ...client.state.servers.map(server => server.web)].includes(link.origin);
   if (!isOurs || event.defaultPrevented) return;
   event.preventDefault();
-  go(link.hash);
+  go(link.hash, { isForeign: link.target === '_blank' });
 }
 
 /** Opens a conversation. A link that has only the `seq` of a reply is redirected to its thread. */
@@ -41,7 +51,8 @@ async function openConversation({ name, seq, place }) {
   const { hash } = location;
   const isWanted = seq && beginNavigation();
   const root = seq && (await client.threadOf(name, seq).catch(() => null));
-  if (location.hash !== hash) return;
+  if (seq) await whenLinkChecked();
+  if (withInstance(location.hash) !== withInstance(hash)) return;
   if (root && isWanted()) go(threadAddress(name, root, seq), { replace: true });
   else client.open(name, root || seq);
 }
@@ -59,6 +70,9 @@ export function Chat({ address }) {
     if (page === 'join') followInvitation();
     if (page === 'claim') go('#/', { replace: true });
   }, [page, code]);
+
+  useLayoutEffect(() => checkLink(address), [address]);
+  useInstanceInAddress(address);
 
   // A layout effect, so that the requests do not wait for the next frame.
   useLayoutEffect(() => {

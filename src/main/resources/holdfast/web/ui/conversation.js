@@ -4,7 +4,15 @@ import { conversationOf } from '../core/state.js';
 import { unreadOf } from '../core/unread.js';
 import { html, useEffect, useLayoutEffect, useState } from '/lib/preact.js';
 import { client, isRoom, errorMessage, title, useChat } from './client.js';
-import { beginNavigation, conversationAddress, go, hidesConversation, messageAddress, WIDE } from './address.js';
+import {
+  beginNavigation,
+  conversationAddress,
+  go,
+  hidesConversation,
+  messageAddress,
+  movedAddress,
+  WIDE,
+} from './address.js';
 import { Composer, useWriting } from './composer.js';
 import { About, ThreadPanel } from './deferred.js';
 import { Head } from './header.js';
@@ -42,7 +50,12 @@ export function Conversation({ name, address }) {
   }, [access]);
 
   const movedTo = open?.movedTo;
-  useEffect(() => void (movedTo && go(conversationAddress(movedTo), { replace: true })), [movedTo]);
+  // A layout effect, so that no key goes to the old name's message box.
+  useLayoutEffect(() => void (movedTo && go(movedAddress(location.hash, movedTo), { replace: true })), [movedTo]);
+  const isUnlisted = useChat(
+    state => state.open?.name === name && state.isListComplete && !conversationOf(state, name),
+  );
+  useEffect(() => void (isUnlisted && client.followAlias(name)), [isUnlisted]);
 
   return html`
     <main class="conversation ${hasThread ? 'with-thread' : ''}">

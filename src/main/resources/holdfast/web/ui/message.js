@@ -19,7 +19,7 @@ import {
   useCopies,
   useProfile,
 } from './client.js';
-import { conversationAddress, go, messageAddress, threadAddress } from './address.js';
+import { conversationAddress, go, messageAddress, threadAddress, withInstance } from './address.js';
 import { askToConfirm, singleClick } from './confirm.js';
 import { linkTo } from './links.js';
 import { EmojiPicker, QUICK } from './emoji.js';
@@ -30,7 +30,7 @@ import { hasBlocks, useParser } from './markdown.js';
 import { Avatar, count, Icon, IconButton } from './parts.js';
 import { NameButton, showPerson } from './person.js';
 import { whyClosed } from './posting.js';
-import { linkLabel, useRoomLinks } from './room-links.js';
+import { isKnownRoom, useRoomLinks } from './room-links.js';
 import { action, formatted, isLong, isOnlyEmoji, plain } from './text.js';
 import { clock, full } from './time.js';
 import { Unreached } from './unreached.js';
@@ -182,7 +182,13 @@ function isCutOff(link) {
  */
 function SenderNote({ message: { sender, senderDeleted, isGuest } }) {
   const { isDeleted = senderDeleted } = useProfile(sender);
-  const what = isGuest ? 'guest' : isFormerGuest(sender) ? 'guest, has left' : isDeleted || isErased(sender) ? 'account deleted' : null;
+  const what = isGuest
+    ? 'guest'
+    : isFormerGuest(sender)
+      ? 'guest, has left'
+      : isDeleted || isErased(sender)
+        ? 'account deleted'
+        : null;
   return what && html` <small>${what}</small>`;
 }
 
@@ -209,7 +215,7 @@ class Text extends Component {
     const actionText = action(text);
     return html`
       <div class="text ${isOnlyEmoji(text) ? 'only-emoji' : ''} ${actionText ? 'action' : ''}" dir="auto" translate="yes">
-        ${actionText ? [html`<bdi>${senderName(sender)}</bdi> `, formatted(actionText, me, message, linkLabel)] : formatted(text, me, message, linkLabel)}
+        ${actionText ? [html`<bdi>${senderName(sender)}</bdi> `, formatted(actionText, me, message, isKnownRoom)] : formatted(text, me, message, isKnownRoom)}
         ${edited && html` <small class="edited" title="Edited: ${full(edited)}">edited</small>`}
         ${status === 'sending' && files.length === 0 && html` <small class="waiting">waiting to be sent <button type="button" class="link-button"
           onClick=${singleClick(() => client.discard(key))}>Discard</button></small>`}
@@ -247,7 +253,7 @@ function Excerpt({ message }) {
 /** @param {{ message: MessageData, [other: string]: any }} props */
 function Toolbar({ message, conversation, role, own, me, actions, inThread, onPopup }) {
   const { seq, text } = message;
-  const link = linkTo(messageAddress(conversation, message));
+  const link = linkTo(withInstance(messageAddress(conversation, message), client.state.open?.room?.instance));
   const copy = what => attempt(navigator.clipboard.writeText(what));
   const moderates = isRoom(conversation) && canModerate({ role });
   const isFrozen = useChat(

@@ -9,14 +9,14 @@ import { Attachments } from './files.js';
 import { closeDialog } from './layers.js';
 import { attempt } from './message.js';
 import { Panel } from './panel.js';
-import { linkLabel, useRoomLinks } from './room-links.js';
+import { isKnownRoom, useRoomLinks } from './room-links.js';
 import { formatted } from './text.js';
 import { Name } from './parts.js';
 import { relativeTime } from './time.js';
 
 function CardText({ message }) {
   const links = useRoomLinks(message.text);
-  return html`<div key=${links} class="text" dir="auto">${formatted(message.text ?? 'Deleted message', client.state.me, message, linkLabel)}</div>`;
+  return html`<div key=${links} class="text" dir="auto">${formatted(message.text ?? 'Deleted message', client.state.me, message, isKnownRoom)}</div>`;
 }
 
 /** @param {{ open: Open }} props */

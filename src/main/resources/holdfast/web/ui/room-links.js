@@ -3,7 +3,7 @@
 /** @import { State } from '../core/model.js' */
 import { conversationOf } from '../core/state.js';
 import { useEffect, useMemo } from '/lib/preact.js';
-import { client, title, useChat } from './client.js';
+import { client, useChat } from './client.js';
 import { roomNamesIn } from './text.js';
 
 const LOOKUPS_PER_TEXT_MAX = 10;
@@ -22,12 +22,12 @@ async function lookUp(names) {
   }
 }
 
-/** Returns the label of a link to a room, or null if no such room is known. @param {string} name */
-export const linkLabel = name =>
-  conversationOf(client.state, name) ? title(name) : typeof client.state.titles[name] === 'string' ? name : null;
+/** Returns whether a room is known to have this name or alias. @param {string} name */
+export const isKnownRoom = name =>
+  conversationOf(client.state, name) !== undefined || typeof client.state.titles[name] === 'string';
 
 /**
- * Looks up the rooms that a text names. Returns a value that changes with their labels.
+ * Looks up the rooms that a text names. Returns a value that changes when one is found.
  *
  * @param {string | null} text
  */
@@ -42,5 +42,5 @@ export function useRoomLinks(text) {
       .join(),
   );
   useEffect(() => void (unknown && lookUp(unknown.split(','))), [unknown]);
-  return useChat(() => names.map(linkLabel).join());
+  return useChat(() => names.map(isKnownRoom).join());
 }

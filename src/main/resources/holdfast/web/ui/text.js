@@ -144,16 +144,11 @@ const mentionsOf =
  * Renders a room's name as a link, if the room is known. Trailing punctuation is left out of the link, unless it is
  * part of the name.
  */
-function roomLink(word, bare, labelOf) {
-  const typed = [word, bare].find(each => labelOf(each.toLowerCase()));
+function roomLink(word, bare, isKnown) {
+  const typed = [word, bare].find(each => isKnown(each.toLowerCase()));
   if (!typed) return word;
   const name = typed.toLowerCase();
-  const label = labelOf(name);
-  const shown = label === name ? typed : `#${label}`;
-  return [
-    html`<a class="mention" dir="ltr" href=${conversationAddress(name)} title=${name}>${shown}</a>`,
-    word.slice(typed.length),
-  ];
+  return [html`<a class="mention" dir="ltr" href=${conversationAddress(name)}>${typed}</a>`, word.slice(typed.length)];
 }
 
 /**
@@ -245,16 +240,16 @@ const withBlocks = inline => text =>
  * Returns a message's text as elements. `notified` is an object with the message's fields `notifies`, `notifiesAll` and
  * `mentions`.
  *
- * @param {(room: string) => string | null} [labelOf] returns a room's label, or null if the room is unknown
+ * @param {(room: string) => boolean} [isKnown] tests whether a room exists
  */
-export const formatted = (text, me, notified = {}, labelOf = () => null) =>
+export const formatted = (text, me, notified = {}, isKnown = () => false) =>
   split(
     text,
     BLOCK,
     match => html`<pre tabindex="0"><code>${match[1]}</code></pre>`,
     withBlocks(
       withStyles((word, bare) =>
-        word.startsWith('#') ? roomLink(word, bare, labelOf) : mentionsOf(notified, me)(word, bare),
+        word.startsWith('#') ? roomLink(word, bare, isKnown) : mentionsOf(notified, me)(word, bare),
       ),
     ),
   );

@@ -3,7 +3,7 @@
 import { own } from '../core/messages.js';
 import { html, useState } from '/lib/preact.js';
 import { canModerate, client, errorMessage, title, useChat } from './client.js';
-import { conversationAddress } from './address.js';
+import { conversationAddress, withInstance } from './address.js';
 import { askToConfirm } from './confirm.js';
 import { linkTo } from './links.js';
 import { toast } from './layers.js';
@@ -36,7 +36,7 @@ function NonMember({ room, seq, username }) {
     );
   };
   const sendLink = () => {
-    const text = `Please join ${title(room)}: ${linkTo(conversationAddress(room, seq))}`;
+    const text = `Please join ${title(room)}: ${linkTo(withInstance(conversationAddress(room, seq), client.state.open?.room?.instance))}`;
     return client.request('SEND', { to: `@${username}`, text }, { write: true }).then(
       () => setDone('Link sent.'),
       error => toast(errorMessage(error)),

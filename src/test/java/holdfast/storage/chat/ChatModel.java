@@ -9,6 +9,7 @@ import holdfast.chat.MemoryChatState;
 import holdfast.chat.OwnershipInvariant;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.SearchWords;
+import holdfast.chat.Visibility;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
@@ -82,6 +83,10 @@ public final class ChatModel {
           changed.account() == account
               || (!changed.detail().isForMemberOnly()
                   && isShared(ConversationId.room(changed.room()), account, event));
+      case ChatEvent.Renamed renamed ->
+          renamed.room() == 0
+              ? new Visibility(state).knows(account, renamed.account())
+              : isShared(ConversationId.room(renamed.room()), account, event);
       case ChatEvent.Announced _ -> true;
       case ChatEvent.TokensRevoked _ -> false;
     };
@@ -452,9 +457,24 @@ public final class ChatModel {
       case ChatEvent.Expired e ->
           Optional.of(event).filter(_ -> exists(e.conversation(), e.seq() + 1));
       case ChatEvent.RoomChanged changed -> Optional.of(event).filter(_ -> !isReplaced(changed));
+      case ChatEvent.Renamed renamed -> Optional.of(event).filter(_ -> isAlias(renamed));
       case ChatEvent.ReadMoved _, ChatEvent.Announced _, ChatEvent.TokensRevoked _ ->
           Optional.of(event);
     };
+  }
+
+  /// Returns whether the event has created an alias that still exists.
+  private boolean isAlias(ChatEvent.Renamed renamed) {
+    List<String> aliases =
+        renamed.room() == 0
+            ? state.accountAliases(renamed.account())
+            : state.roomAliases(renamed.room());
+    return aliases.contains(renamed.oldName())
+        && events.stream()
+            .noneMatch(event ->
+                event instanceof ChatEvent.Renamed later
+                    && later.id() > renamed.id()
+                    && later.oldName().equals(renamed.oldName()));
   }
 
   private boolean isReplaced(ChatEvent.RoomChanged changed) {

@@ -20,6 +20,9 @@ const MESSAGES = {
   set_registration: ({ detail }) => `set sign-up to “${detail}”`,
   issue_invite_code: ({ detail }) => `created an invitation for ${detail} ${detail === '1' ? 'person' : 'people'}`,
   issue_external_link: ({ detail }) => `created an invitation for ${count(Number(detail), 'external account')}`,
+  rename_account: ({ username, detail }) => `renamed the account ${detail}, which is now ${username}`,
+  rename_room: ({ room, detail }) =>
+    room ? `renamed ${detail || 'a room'}, which is now ${room}` : 'renamed a private room',
   make_external: ({ username }) => `made ${username} external`,
   end_external: ({ username }) => `made ${username} an ordinary account`,
   end_invite_code: () => 'withdrew an invitation',

@@ -2,11 +2,12 @@
 
 import { html, useState } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
-import { adminAddress } from '../address.js';
-import { errorMessage } from '../client.js';
+import { adminAddress, go } from '../address.js';
+import { client, errorMessage } from '../client.js';
 import { usePages, useRequest, useSubmit } from '../panel.js';
 import { Avatar, Names } from '../parts.js';
 import { PersonForm } from '../people.js';
+import { RenameForm } from '../rename.js';
 import { relativeTime } from '../time.js';
 import { change } from './change.js';
 import { ExternalAccess } from './external.js';
@@ -112,6 +113,7 @@ function Person({ username }) {
   if (!account) return found && html`<p class="hint">Nobody is named ${username}.</p>`;
   return html`
     <div class="choice who"><${Summary} account=${account} /></div>
+    ${!account.guest && (!account.administrator || account.username === client.state.me) && html`<${Name} key=${account.username} username=${account.username} />`}
     ${account.administrator ? html`<p class="hint">Only an operator can manage an administrator’s account.</p>` : html`
       ${account.sso && html`<p class="hint">This account uses single sign-on. Its password is reset at the provider.</p>`}
       ${account.exempt && html`<p class="hint">Only an operator can reset the password of an exempt account.</p>`}
@@ -121,6 +123,16 @@ function Person({ username }) {
       <${Devices} account=${account} />
       <${ExternalAccess} account=${account} onChanged=${reload} />
       <${Access} key=${`${username} ${account.disabled}`} account=${account} onChanged=${reload} />`}`;
+}
+
+function Name({ username }) {
+  const rename = async name => {
+    const { hash } = location;
+    if ((await change('RENAME_ACCOUNT', { username, name })) && location.hash === hash)
+      go(adminAddress('people', name), { replace: true });
+  };
+  return html`<${RenameForm} label="Account name" name=${username} rename=${rename}
+    hint="Signing in as ${username} and mentions of @${username} keep working." />`;
 }
 
 function Password({ username, bot, onChanged }) {
