@@ -36,7 +36,7 @@ export function Webhooks({ room }) {
   const [found, , reload] = useRequest('WEBHOOKS', { room });
   const [created, setCreated] = useState(null);
   // A replaced webhook ends only once the new one exists. The new URL is shown even if that fails.
-  const add = async (name, replaced) => {
+  const add = async (name, replaced = undefined) => {
     const secret = newSecret();
     await client.request('CREATE_WEBHOOK', { room, secret, name }, { write: true });
     if (replaced) await attempt(client.request('END_WEBHOOK', { room, webhook: replaced }, { write: true }));
