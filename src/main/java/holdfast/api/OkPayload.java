@@ -936,8 +936,21 @@ public sealed interface OkPayload {
         boolean invited,
         RoomOptionsInfo options) {
       this(
-          room, topic, isPrivate, members, member, invited, options, 0, false, false, false, 0,
-          false, 0, Optional.empty());
+          room,
+          topic,
+          isPrivate,
+          members,
+          member,
+          invited,
+          options,
+          0,
+          false,
+          false,
+          false,
+          0,
+          false,
+          0,
+          Optional.empty());
     }
 
     /// Returns the room's title, restrictions and topic as one string, for clients that can show

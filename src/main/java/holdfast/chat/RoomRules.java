@@ -129,7 +129,10 @@ final class RoomRules {
     if (new Visibility(state).isExternal(account)) {
       return;
     }
-    if (isFirst && state.roomNamed(GENERAL).isEmpty() && names.mayCreateGeneral(account) && names.reservedFor(GENERAL).isEmpty()) {
+    if (isFirst
+        && state.roomNamed(GENERAL).isEmpty()
+        && names.mayCreateGeneral(account)
+        && names.reservedFor(GENERAL).isEmpty()) {
       open(change, account, GENERAL, "", false);
     }
     for (long room : new DefaultRooms(state).current()) {

@@ -24,7 +24,8 @@ import picocli.CommandLine.ScopeType;
 /// The `room` commands, with which operators manage rooms.
 @Command(
     name = "room",
-    description = "List, rename, hold and delete rooms, add people to them, and choose the default rooms.",
+    description =
+        "List, rename, hold and delete rooms, add people to them, and choose the default rooms.",
     footer = {
       "",
       "Exit status: 0 done, 4 rejected, 1 cancelled, result unknown or no server answers.",

@@ -218,7 +218,7 @@ final class WebPageAdminIT {
       anna.button("Write to somebody").tap();
       anna.button("Several people").tap();
       button(anna, "Jörg Müller").tap();
-      button(anna, "cat Seen").tap();
+      button(anna, "cat Has not signed in yet").tap();
       screenshot(anna, "group");
       anna.button("Write").tap();
       assertThat(anna.page().locator(".head-text p")).hasText("anna, cat, jorg.muller");

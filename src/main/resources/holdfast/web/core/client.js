@@ -385,7 +385,7 @@ class Client {
     const { me } = this.state;
     if (!me || me === username) return;
     this.#session.rename(username);
-    this.#store.change({ me: username });
+    this.#store.change({ me: username, formerNames: [...new Set([...this.state.formerNames, me])] });
     this.#unsent.renameAccount(me, username);
     this.#move(`@${me}`, `@${username}`);
   }

@@ -57,7 +57,7 @@ export class MainView {
   /** @param {Open} next */
   #replace(next) {
     const { open, kept } = this.#store.state;
-    const left = open?.status === 'ready' && !open.isStale ? [toKept(open)] : [];
+    const left = open?.status === 'ready' && !open.isStale && !open.movedTo ? [toKept(open)] : [];
     this.#store.change({
       open: next,
       kept: [...left, ...kept].filter(each => each.name !== next?.name).slice(0, KEPT_MAX),

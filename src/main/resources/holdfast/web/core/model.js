@@ -15,6 +15,8 @@ export const UNREAD_LISTED_MAX = 100;
 export const INITIAL = {
   phase: 'starting',
   me: null,
+  /** @type {string[]} The names that `me` has had in this session. */
+  formerNames: [],
   // Signed in without a password.
   isGuest: false,
   isAdministrator: false,

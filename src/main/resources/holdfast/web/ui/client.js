@@ -16,7 +16,8 @@ let account = client.state.me;
 client.subscribe(() => {
   const ended = account;
   account = client.state.me;
-  if (ended && ended !== account) accountListeners.forEach(listener => listener(ended));
+  const isRenamed = client.state.formerNames.includes(ended);
+  if (ended && ended !== account && !isRenamed) accountListeners.forEach(listener => listener(ended));
 });
 
 /** Calls listener(username) whenever a session has ended, in any way. */
