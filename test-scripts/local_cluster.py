@@ -4,6 +4,7 @@ import json
 import os
 import socket
 import sqlite3
+import statistics
 import subprocess
 import sys
 import time
@@ -14,6 +15,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 PROGRAM = os.environ.get("HOLDFAST", str(ROOT / "setup_distributed.sh"))
 TIMEOUT_SECONDS = 120
+SENDS_PER_SECOND = 100
 
 
 class Cluster:
@@ -84,3 +86,39 @@ class Connection:
 
     def close(self):
         self.lines.close()
+
+
+class Writer(Connection):
+    """A user who sends notes at a fixed rate, one at a time."""
+
+    def __init__(self, port):
+        super().__init__(port)
+        for kind in ("REGISTER", "LOGIN"):
+            self.ask(kind, {"username": "writer", "password": "measure twice, cut once"})
+
+    def measure(self, seconds):
+        """Returns the response times in ms. A send that starts late counts from when it was due."""
+        times = []
+        start = time.monotonic()
+        for n in range(seconds * SENDS_PER_SECOND):
+            due = start + n / SENDS_PER_SECOND
+            time.sleep(max(0, due - time.monotonic()))
+            self.ask("SEND", {"to": "@writer", "text": f"note {n}"})
+            times.append((time.monotonic() - due) * 1000)
+        return times
+
+
+def report(name, times):
+    """Prints a row, and returns the 99th percentile."""
+    p99 = statistics.quantiles(times, n=100)[-1]
+    print(
+        f"{name:<18} {len(times):>6} sends   median {statistics.median(times):6.1f} ms"
+        f"   99th percentile {p99:6.1f} ms   longest {max(times):6.1f} ms",
+        flush=True,
+    )
+    return p99
+
+
+def used_mib(cluster):
+    pages = "SELECT page_count - freelist_count FROM pragma_page_count, pragma_freelist_count"
+    return cluster.numbers("holdfast.db", pages)[0] / 256

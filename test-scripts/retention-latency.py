@@ -9,19 +9,17 @@ import argparse
 import random
 import re
 import sqlite3
-import statistics
 import sys
 import tempfile
 import time
 from contextlib import closing
 from pathlib import Path
 
-from local_cluster import ROOT, Cluster, Connection
+from local_cluster import ROOT, Cluster, Writer, report, used_mib
 
 FIRST_ID = 2000
 PAIRS = 200
 MONTH_MS = 30 * 86_400_000
-SENDS_PER_SECOND = 100
 WAIT_SECONDS = "900"
 
 
@@ -56,42 +54,6 @@ def add_old_messages(backup, count):
         last = FIRST_ID + count
         database.execute("UPDATE state SET applied_index = ?, applied_id = ?", (last, last))
     Path(f"{backup}.sha256").unlink()
-
-
-class Writer(Connection):
-    """A user who sends notes at a fixed rate, one at a time."""
-
-    def __init__(self, port):
-        super().__init__(port)
-        for kind in ("REGISTER", "LOGIN"):
-            self.ask(kind, {"username": "writer", "password": "measure twice, cut once"})
-
-    def measure(self, seconds):
-        """Returns the response times in ms. A send that starts late counts from when it was due."""
-        times = []
-        start = time.monotonic()
-        for n in range(seconds * SENDS_PER_SECOND):
-            due = start + n / SENDS_PER_SECOND
-            time.sleep(max(0, due - time.monotonic()))
-            self.ask("SEND", {"to": "@writer", "text": f"note {n}"})
-            times.append((time.monotonic() - due) * 1000)
-        return times
-
-
-def report(name, times):
-    """Prints a row, and returns the 99th percentile."""
-    p99 = statistics.quantiles(times, n=100)[-1]
-    print(
-        f"{name:<18} {len(times):>6} sends   median {statistics.median(times):6.1f} ms"
-        f"   99th percentile {p99:6.1f} ms   longest {max(times):6.1f} ms",
-        flush=True,
-    )
-    return p99
-
-
-def used_mib(cluster):
-    pages = "SELECT page_count - freelist_count FROM pragma_page_count, pragma_freelist_count"
-    return cluster.numbers("holdfast.db", pages)[0] / 256
 
 
 def benchmark(cluster, messages, seconds):

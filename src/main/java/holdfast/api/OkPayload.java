@@ -1166,7 +1166,8 @@ public sealed interface OkPayload {
   /// @param command its JSON, as it was in the log of the lost timeline
   record UnreplayableCommand(long position, long time, String command, String reason) {}
 
-  /// The checksum of one table. Two servers with the same `logIndex` must have the same rows.
+  /// The checksum of one table. Two servers with the same `logIndex` must have the same rows,
+  /// unless it is 0: then the rows changed while they were read.
   ///
   /// @param digest the SHA-256 of the rows, in hexadecimal
   record TableCheck(String table, long logIndex, long rows, String digest) {}

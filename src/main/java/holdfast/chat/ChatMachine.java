@@ -121,6 +121,11 @@ public final class ChatMachine {
         }
         yield new ApplyResult(change.done(), false, change.events());
       }
+      case Command.Clear(long time, int count) -> {
+        advanceTime(time);
+        new ClearingRules(state, requestAgeMs).clear(id, count);
+        yield done(id);
+      }
       case Command.Write write -> applyWrite(id, advanceTime(write.time()), write);
     };
   }

@@ -1,5 +1,6 @@
 package holdfast.chat;
 
+import holdfast.chat.dedup.ClearedPrefix;
 import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.Account;
@@ -521,6 +522,20 @@ public interface ChatState extends NameState, OwnershipState, JoiningState, Visi
 
   /// Passes the recorded requests whose time is `since` or later to `into`, oldest first. If there
   /// are more than `limit`, passes only the newest `limit`. Requests that stored a message are
-  /// included. Returns the id of the newest request that was left out, or 0 if there is none.
+  /// included. Returns the id of the newest request that was left out or cleared, or 0 if there is
+  /// none.
   long newestRequests(long since, int limit, Consumer<DedupEntry> into);
+
+  default ClearedPrefix cleared() {
+    return ClearedPrefix.ofPreference(preference(0, ClearedPrefix.PREFERENCE));
+  }
+
+  /// Examines the first `limit` requests that [#addRequest] recorded after the id `after`. Returns
+  /// the id of the last one that is older than `time`, or `after` if there is none.
+  long lastRequestBefore(long time, long after, int limit);
+
+  /// Deletes the recorded requests with ids after `after` and up to `upTo`, except those that hold
+  /// the time of a room event. Of the read marks up to `upTo`, only the newest of each account and
+  /// conversation remains. The same command must then extend [#cleared].
+  void clearRows(long after, long upTo);
 }

@@ -117,6 +117,14 @@ public sealed interface Command {
     }
   }
 
+  /// Deletes the rows of up to `requests` expired requests, and the read marks that theirs
+  /// supersede (see `ClearingRules`). The primary proposes this command.
+  @Since(VERSION_1_6)
+  record Clear(long time, int requests) implements Command {
+    /// No command clears more, because other writes wait for it.
+    public static final int REQUESTS_MAX = 2_048;
+  }
+
   /// A client's write. `time` is set by the primary, in milliseconds since the epoch, and never
   /// decreases along the log.
   sealed interface Write extends Command {

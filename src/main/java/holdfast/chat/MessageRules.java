@@ -291,7 +291,7 @@ final class MessageRules {
   /// Message rows also serve as deduplication entries. Deleting them is safe, because all entries
   /// from before `since` have expired. Deduplication still needs the id of the newest expired
   /// entry, but that entry is never one of these messages. The request that ended the conversation
-  /// is newer than all of them, and its row is kept.
+  /// is newer than all of them, and either has its row or is within the `ClearedPrefix`.
   void purge(long id, ConversationId conversation, List<Long> messages, long since) {
     if (!endedBefore(conversation, since)) {
       return;

@@ -445,7 +445,11 @@ public final class ReplicaDriver {
           views.onBootstrapped(bootstrapCommand.clusterId(), bootstrapCommand.tokenKey());
       case Command.Noop noop -> {}
       case Command.Members members -> {}
-      case Command.Seen _, Command.Sessions _, Command.Purge _, Command.Expire _ -> {}
+      case Command.Seen _,
+          Command.Sessions _,
+          Command.Purge _,
+          Command.Expire _,
+          Command.Clear _ -> {}
     }
     clients.onApplied(entry);
   }

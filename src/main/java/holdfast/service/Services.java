@@ -21,6 +21,7 @@ import holdfast.service.login.PasswordHasher;
 import holdfast.service.oidc.OidcProvider;
 import holdfast.service.purge.IdleTick;
 import holdfast.service.purge.MessagePurge;
+import holdfast.service.purge.RequestPurge;
 import holdfast.service.purge.RetentionPurge;
 import holdfast.service.push.PushSender;
 import holdfast.service.push.WebPush;
@@ -48,6 +49,7 @@ public final class Services {
   private final AdminHandler admin;
   private final MessagePurge purge;
   private final RetentionPurge retention;
+  private final RequestPurge clearing;
   private final IdleTick tick;
   private final PushSender push;
   private final Optional<OidcProvider> provider;
@@ -126,6 +128,7 @@ public final class Services {
     purge = new MessagePurge(node.reads(), node.views(), requestAgeMs, node.executor()::propose);
     retention =
         new RetentionPurge(node.reads(), node.views(), requestAgeMs, node.executor()::propose);
+    clearing = new RequestPurge(node.reads(), node.views(), requestAgeMs, node.executor()::propose);
     tick = new IdleTick(node.reads(), node.views(), node.executor()::propose);
     WebPush webPush =
         new WebPush(node.views()::tokenKey, settings.push().isService(), config.web().url());
@@ -182,6 +185,7 @@ public final class Services {
     files.start();
     workers.add(WorkerThread.start("purge", purge));
     workers.add(WorkerThread.start("retention", retention));
+    workers.add(WorkerThread.start("clearing", clearing));
     workers.add(WorkerThread.start("tick", tick));
     workers.add(WorkerThread.start("push", push));
     provider.ifPresent(poll -> workers.add(WorkerThread.start("oidc", poll)));

@@ -2,6 +2,7 @@ package holdfast.storage;
 
 import holdfast.chat.model.EntryId;
 import holdfast.storage.TableDigests.Slice;
+import holdfast.storage.index.ClearedRows;
 import holdfast.storage.index.IndexCheck;
 import holdfast.storage.index.IndexCorruption;
 import holdfast.storage.index.SearchCheck;
@@ -55,7 +56,8 @@ public final class DatabaseCheck {
 
   /// The result for one table.
   ///
-  /// @param logIndex the digest covers the rows written by commands up to this index
+  /// @param logIndex the digest covers the rows written by commands up to this index. It is 0 if
+  ///   rows changed while they were read, so that the digest belongs to no index
   /// @param digest the SHA-256 of the rows, in hex. Error messages are left out, because their
   ///   wording differs between releases
   public record Table(String name, long logIndex, long rows, String digest) {}
@@ -77,7 +79,7 @@ public final class DatabaseCheck {
       Pacer pacer = new Pacer(sqlite, PAUSE_FACTOR);
       checkIntegrity(sqlite, longRead, pacer);
       digestAppendOnlyTable(sqlite, "message", logIndex, pacer);
-      for (String table : Tables.names(Schema.versionOf(sqlite), Kind.APPEND_ONLY)) {
+      for (String table : Tables.appended(Schema.versionOf(sqlite))) {
         digestAppendOnlyTable(sqlite, table, logIndex, pacer);
       }
       runAbortable(longRead, main + ", accounts and rooms", () -> digestMutableTables(sqlite));
@@ -170,6 +172,7 @@ public final class DatabaseCheck {
   private void digestAppendOnlyTable(Sqlite sqlite, String table, long logIndex, Pacer pacer)
       throws InterruptedException {
     TableDigests digests = new TableDigests(sqlite);
+    long changedBefore = lastChange(sqlite, table);
     Slice all = new Slice(0, "", OptionalLong.of(0));
     while (all.next().isPresent()) {
       long startNanos = System.nanoTime();
@@ -180,16 +183,20 @@ public final class DatabaseCheck {
                   table, from, TableDigests.SLICE_BYTES, id -> EntryId.indexOf(id) > logIndex));
       pacer.afterStep(startNanos);
     }
-    boolean changes = table.equals("message");
-    long asOf = changes ? Math.max(logIndex, lastChange(sqlite)) : logIndex;
+    long changed = lastChange(sqlite, table);
+    long asOf = changed == changedBefore ? Math.max(logIndex, changed) : 0;
     tables.add(new Table(table, asOf, all.rows(), all.digest()));
   }
 
-  /// Returns the log index of the last command that changed an existing message. Edits and
-  /// deletions modify rows in place, so a digest of older messages also depends on the commands up
-  /// to the returned index.
-  private static long lastChange(Sqlite sqlite) {
-    return EntryId.indexOf(sqlite.number("SELECT coalesce(max(id), 0) FROM message_change"));
+  /// Returns the log index of the last command that changed or deleted existing rows of `table`, or
+  /// 0. A digest of older rows also depends on the commands up to that index.
+  private static long lastChange(Sqlite sqlite, String table) {
+    if (table.equals("message")) {
+      return EntryId.indexOf(sqlite.number("SELECT coalesce(max(id), 0) FROM message_change"));
+    }
+    return Tables.names(Schema.versionOf(sqlite), Kind.CLEARED).contains(table)
+        ? EntryId.indexOf(new ClearedRows(sqlite).prefix().by())
+        : 0;
   }
 
   /// Computes the digests of the mutable tables, in one read transaction.

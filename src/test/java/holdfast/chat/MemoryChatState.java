@@ -33,10 +33,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -1234,7 +1236,46 @@ public final class MemoryChatState implements ChatState {
       from--;
     }
     requests.subList(from, requests.size()).forEach(into);
-    return from == 0 ? 0 : requests.get(from - 1).id();
+    return Math.max(from == 0 ? 0 : requests.get(from - 1).id(), cleared().upTo());
+  }
+
+  @Override
+  public long lastRequestBefore(long before, long after, int limit) {
+    return requests.stream()
+        .filter(request -> request.id() > after && outcomes.containsKey(request.id()))
+        .limit(limit)
+        .filter(request -> request.time() < before)
+        .mapToLong(DedupEntry::id)
+        .max()
+        .orElse(after);
+  }
+
+  @Override
+  public void clearRows(long after, long upTo) {
+    Set<Long> gone = new HashSet<>(outcomes.keySet());
+    gone.removeIf(id -> id <= after || id > upTo);
+    roomEvents.forEach(event -> gone.remove(event.id()));
+    removeAll(outcomes, gone::contains);
+    removeRows(requests, request -> gone.contains(request.id()));
+    Map<Reader, Mark> newest = new HashMap<>();
+    marks.stream()
+        .filter(mark -> mark.id() <= upTo)
+        .forEach(mark -> newest.put(new Reader(mark.account(), mark.conversation()), mark));
+    removeRows(marks, mark -> mark.id() <= upTo && !newest.containsValue(mark));
+  }
+
+  /// Returns the read marks, oldest first.
+  public List<Mark> marks() {
+    return List.copyOf(marks);
+  }
+
+  private <T> void removeRows(List<T> table, Predicate<T> which) {
+    List<T> before = List.copyOf(table);
+    table.removeIf(which);
+    journal.recordUndo(() -> {
+      table.clear();
+      table.addAll(before);
+    });
   }
 
   private void addDedupEntry(DedupEntry request) {

@@ -8,13 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Proposes EXPIRE commands while faults are injected. Unlike `RetentionPurge`, any server proposes
-/// them, from a state that may be stale, and regardless of the setting and of the messages' age.
-/// The rules alone must keep every invariant.
+/// Proposes EXPIRE and CLEAR commands while faults are injected. Unlike in production, any server
+/// proposes them, from a state that may be stale, and regardless of the setting and of the
+/// messages' age. The rules alone must keep every invariant.
 final class ExpiryProposals {
   private static final long EVERY_US_MAX = 400 * Scheduler.MS;
   private static final int CONVERSATIONS = 3;
   private static final int MESSAGES_MAX = 8;
+  private static final int REQUESTS_MAX = 16;
 
   private final World world;
   private final RandomGenerator random;
@@ -48,6 +49,9 @@ final class ExpiryProposals {
               ChatState state = process.disk().chat();
               if (!isStopped && state.commandVersion() >= Command.VERSION_1_5) {
                 process.propose(new Command.Expire(0, oldest(state)));
+              }
+              if (!isStopped && state.commandVersion() >= Command.VERSION_1_6) {
+                process.propose(new Command.Clear(0, 1 + random.nextInt(REQUESTS_MAX)));
               }
             }));
     begin();

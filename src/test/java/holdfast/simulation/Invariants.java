@@ -52,6 +52,7 @@ abstract class Invariants {
   private record Seen(Role role, long term, long commitIndex) {}
 
   protected final World world;
+  private final ClearingInvariants clearing;
   private final Map<ServerProcess, Seen> seen = new HashMap<>();
 
   private final Map<Long, ServerId> primaries = new HashMap<>();
@@ -83,6 +84,7 @@ abstract class Invariants {
 
   protected Invariants(World world) {
     this.world = world;
+    this.clearing = new ClearingInvariants(world);
   }
 
   /// Returns the invariants for a run with `plan`.
@@ -416,6 +418,9 @@ abstract class Invariants {
       commandVersion = members.commandVersion();
       effective.add(MIGRATION);
     }
+    if (clearing.firstApplied(process, entry.position(), appliedEntry)) {
+      effective.add("Clear");
+    }
     if (appliedEntry.command() instanceof Command.Expire expire) {
       applied.events().forEach(event -> checkExpired(expire, (ChatEvent.Expired) event));
     }
@@ -543,6 +548,10 @@ abstract class Invariants {
             send);
       }
     }
+  }
+
+  protected final void checkClearing() {
+    world.servers().forEach(server -> clearing.converged(server, requests()));
   }
 
   /// Checks that all servers have applied everything and have the same state.

@@ -50,6 +50,7 @@ final class SimulationTest {
           "SetRetention",
           "SetHold",
           "Expire",
+          "Clear",
           "DeleteRoom",
           "RemoveRoom",
           "RemoveAccount",

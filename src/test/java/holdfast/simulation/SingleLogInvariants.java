@@ -340,6 +340,7 @@ final class SingleLogInvariants extends Invariants {
   @Override
   void converged() {
     ServerProcess first = world.servers().getFirst().process().orElseThrow();
+    checkClearing();
     checkWithdrawals(
         first.disk(),
         name ->

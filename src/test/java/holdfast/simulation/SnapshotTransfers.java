@@ -74,7 +74,7 @@ final class SnapshotTransfers implements SnapshotStore {
             new SnapshotPart(
                 reached,
                 new SnapshotCursor(
-                        disk.memberKey(), term, schema, 0, upTo, applied, digest, withLog, 0)
+                        disk.memberKey(), term, schema, 0, upTo, applied, digest, withLog, 0, 0)
                     .toString(),
                 cursor.equals(SnapshotCursor.START) ? schema : 0,
                 last,

@@ -378,6 +378,7 @@ final class TimelineInvariants extends Invariants {
           first.id());
     }
     Map<String, Integer> effects = effectsOf(first.disk());
+    checkClearing();
     checkWithdrawals(first.disk(), effects::containsKey);
     for (String name : writes.keySet()) {
       // A rejected write is not rescued, because its client has seen the rejection. On files,

@@ -110,6 +110,7 @@ public final class RandomChat {
       case 28, 29 -> ban(request, roomOf(actor), pick(model.accountIds()));
       case 33, 34 -> purge();
       case 40, 41 -> expire();
+      case 42 -> clear();
       case 35 -> session(request, actor);
       case 30, 31, 32 -> random.nextInt(3) == 0 ? byOperator() : inviteCode(request, roomOf(actor));
       default -> TestCommands.send(time, request, conversation(actor), text(), Optional.empty());
@@ -216,6 +217,12 @@ public final class RandomChat {
           .forEach(message -> oldest.add(message.id()));
     }
     return new Command.Expire(time, oldest);
+  }
+
+  private Command clear() {
+    return model.state().commandVersion() < Command.VERSION_1_6
+        ? new Command.Noop()
+        : new Command.Clear(time, 1 + random.nextInt(60));
   }
 
   private Command session(RequestKey request, long account) {

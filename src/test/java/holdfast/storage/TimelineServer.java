@@ -75,6 +75,7 @@ public final class TimelineServer implements AutoCloseable {
       case Command.Sessions seen -> CommandCodec.stamp(CommandCodec.body(seen), seen.time());
       case Command.Purge purge -> CommandCodec.stamp(CommandCodec.body(purge), purge.time());
       case Command.Expire expire -> CommandCodec.stamp(CommandCodec.body(expire), expire.time());
+      case Command.Clear clear -> CommandCodec.stamp(CommandCodec.body(clear), clear.time());
       case Command.Noop() -> CommandCodec.noop();
       case Command.Members(long time, boolean outside, int version) ->
           CommandCodec.members(time, membership(), outside, version);

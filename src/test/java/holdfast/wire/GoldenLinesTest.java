@@ -81,6 +81,7 @@ class GoldenLinesTest {
             new Command.Seen(0, List.of(1L, 2L)),
             new Command.Sessions(0, List.of(new Command.SeenSession(1, 2, 3, "x", 0))),
             new Command.Expire(0, List.of(8L, 9L)),
+            new Command.Clear(0, 128),
             new Command.Purge(0, ConversationId.room(7), List.of(8L, 9L)))) {
       written.append(new String(CommandCodec.body(command), UTF_8)).append('\n');
     }

@@ -139,7 +139,8 @@ public final class RequestTable {
 
   private void evictOldest() {
     int slot = ring.first();
-    newestEvictedId = ring.id(slot);
+    // After `restore` has corrected the times, the ring may start before the last cleared request.
+    newestEvictedId = Math.max(newestEvictedId, ring.id(slot));
     index.remove(slot);
     ring.removeFirst();
   }

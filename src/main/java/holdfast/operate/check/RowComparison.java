@@ -142,7 +142,7 @@ public final class RowComparison {
     boolean digestsDiffer() {
       List<String> digests = new ArrayList<>();
       for (ServerId server : List.copyOf(servers.keySet())) {
-        ask(server, Optional.empty(), 0).ifPresent(slice -> digests.add(slice.digest()));
+        ask(server, from, Optional.empty(), 0).ifPresent(slice -> digests.add(slice.digest()));
       }
       return digests.stream().distinct().count() > 1;
     }
@@ -168,10 +168,18 @@ public final class RowComparison {
     /// that contains it. Also returns true if the key is not a number, because a non-numeric key is
     /// corrupt and its row must be reported.
     private boolean isCovered(List<String> key) {
+      return numberOf(key).map(this::isCovered).orElse(true);
+    }
+
+    private boolean isCovered(long key) {
+      return end.isEmpty() || key < end.get();
+    }
+
+    private static Optional<Long> numberOf(List<String> key) {
       try {
-        return end.isEmpty() || Long.parseLong(key.getFirst()) < end.get();
+        return Optional.of(Long.parseLong(key.getFirst()));
       } catch (NumberFormatException e) {
-        return true;
+        return Optional.empty();
       }
     }
 
@@ -189,20 +197,26 @@ public final class RowComparison {
     private Map<List<String>, Map<ServerId, Map<String, String>>> rows(long logIndex) {
       Map<List<String>, Map<ServerId, Map<String, String>>> rows = new LinkedHashMap<>();
       for (ServerId server : List.copyOf(servers.keySet())) {
-        long read = 0;
+        // Each page starts at the last key of the previous one. An offset from the start of the
+        // slice would skip rows if earlier ones were deleted meanwhile.
+        long key = from;
+        long skip = 0;
         Optional<TableSlice> page;
         do {
-          page = ask(server, Optional.of(read), logIndex);
+          page = ask(server, key, Optional.of(skip), logIndex);
           for (TableRow row : page.map(TableSlice::rows).orElse(List.of())) {
             rows.computeIfAbsent(row.key(), _ -> new HashMap<>()).put(server, row.values());
-            read++;
+            long next = numberOf(row.key()).orElse(key);
+            skip = next > key ? 1 : skip + 1;
+            key = Math.max(key, next);
           }
-        } while (page.filter(TableSlice::more).isPresent());
+        } while (page.filter(TableSlice::more).isPresent() && isCovered(key));
       }
       return rows;
     }
 
-    private Optional<TableSlice> ask(ServerId server, Optional<Long> skip, long logIndex) {
+    private Optional<TableSlice> ask(
+        ServerId server, long key, Optional<Long> skip, long logIndex) {
       try {
         TableSlice slice =
             servers
@@ -211,7 +225,7 @@ public final class RowComparison {
                     new ServerAdmin.ReadSlice(
                         RequestHeader.PLAIN,
                         table,
-                        Optional.of(Long.toString(from)),
+                        Optional.of(Long.toString(key)),
                         skip,
                         logIndex));
         latestIndex = Math.max(latestIndex, slice.logIndex());

@@ -86,6 +86,10 @@ public final class TableComparison {
           .ifPresent(digest ->
               note(byPlace, "everything up to log index " + checked.digestIndex(), digest, id));
       for (OkPayload.TableCheck table : checked.tables()) {
+        if (table.logIndex() == 0) {
+          // Its rows changed during the check; see `unprovenTables`.
+          continue;
+        }
         note(
             byPlace,
             "table %s up to log index %d".formatted(table.table(), table.logIndex()),

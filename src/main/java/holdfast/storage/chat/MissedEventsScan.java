@@ -9,6 +9,7 @@ import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.Timelines;
+import holdfast.storage.index.ClearedRows;
 import holdfast.storage.index.ExpiredRows;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.sqlite.Schema;
@@ -30,7 +31,7 @@ import java.util.SequencedCollection;
 /// messages.
 public final class MissedEventsScan {
   /// The query for room events. Their rows store no time, so it is read from the `request` row of
-  /// the same command.
+  /// the same command, which is never cleared.
   private static final String ROOM_EVENTS =
       "SELECT id, part, room, change, account, by, detail,"
           + " (SELECT time FROM request WHERE request.id = room_event.id) FROM room_event";
@@ -274,8 +275,11 @@ public final class MissedEventsScan {
     int rowsMax = limit + ROWS_EXTRA;
     List<ChatEvent.ReadMoved> found =
         main.query(
-                "SELECT id, low, high, account, seq FROM mark WHERE id BETWEEN ?1 AND ?2"
-                    + " AND (low = ?3 OR high = ?3 OR account = ?3) ORDER BY id LIMIT ?4")
+                new ClearedRows(main)
+                        .allMarks(
+                            "SELECT id, low, high, account, seq FROM %s WHERE id BETWEEN ?1 AND ?2"
+                                + " AND (low = ?3 OR high = ?3 OR account = ?3)")
+                    + " ORDER BY id LIMIT ?4")
             .with(range.fromWhole(), range.to, filter.account(), rowsMax)
             .list(row ->
                 new ChatEvent.ReadMoved(

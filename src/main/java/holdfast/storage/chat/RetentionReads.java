@@ -5,6 +5,7 @@ import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Retention.Cutoff;
+import holdfast.storage.index.ClearedRows;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.sqlite.Sqlite;
@@ -24,6 +25,9 @@ public final class RetentionReads {
   /// A message that is old enough to be deleted.
   public record Due(long id, ConversationId conversation, long seq) {}
 
+  /// The state of a database in which the next request after the id `after` can be cleared.
+  public record Clearable(long after, long appliedIndex) {}
+
   /// Creates a reader. `main` and `index` must use the same read transaction.
   public RetentionReads(Sqlite main, IndexRows index) {
     this.main = main;
@@ -39,6 +43,15 @@ public final class RetentionReads {
         .filter(freeze -> !freeze.outside())
         .filter(_ -> new ChatRows(main).preference(0, Command.SetReadOnly.PREFERENCE).isEmpty())
         .map(freeze -> freeze.retentionStart(now, requestAgeMs));
+  }
+
+  /// Returns empty unless `ClearingRules` would clear a request at `now`.
+  public Optional<Clearable> clearable(long now, long requestAgeMs) {
+    ClearedRows rows = new ClearedRows(main);
+    long after = rows.prefix().upTo();
+    return loggedBefore(now, requestAgeMs)
+        .filter(time -> rows.lastRequestBefore(time, after, 1) > after)
+        .map(_ -> new Clearable(after, main.query("SELECT applied_index FROM state").number()));
   }
 
   /// Returns the next rooms and direct conversations, which may have ended. The list is empty after

@@ -32,6 +32,7 @@ import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
+import holdfast.storage.index.ClearedRows;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.DedupTableLoader;
 import holdfast.storage.index.ExpiredRows;
@@ -1568,6 +1569,16 @@ public final class SqliteChatState implements ChatState {
   @Override
   public long newestRequests(long since, int limit, Consumer<DedupEntry> into) {
     return DedupTableLoader.load(main, since, limit, into);
+  }
+
+  @Override
+  public long lastRequestBefore(long time, long after, int limit) {
+    return new ClearedRows(main).lastRequestBefore(time, after, limit);
+  }
+
+  @Override
+  public void clearRows(long after, long upTo) {
+    new ClearedRows(main).clear(after, upTo);
   }
 
   // ---- transactions and helpers

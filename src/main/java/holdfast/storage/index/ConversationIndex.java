@@ -176,16 +176,20 @@ public final class ConversationIndex {
     memtables = new Memtables(new Memtable(), 0, new Memtable());
   }
 
-  /// Returns the next batch of messages and read marks after `id`. Both tables are in log order, so
+  /// Returns the next batch of messages and read marks after `id`. The tables are in log order, so
   /// SQLite merges them without sorting.
   private List<Stored> storedAfter(long id) {
     return main.query(
             """
             SELECT id, low, high, seq, sender, 1, reply_to, reply_to_seq, %s FROM message WHERE id > ?1
-            UNION ALL SELECT id, low, high, seq, account, 0, 0, 0, 0 FROM mark WHERE id > ?1
+            UNION ALL %s
             ORDER BY id LIMIT ?2
             """
-                .formatted(ReplyIndex.broadcastColumn(main)))
+                .formatted(
+                    ReplyIndex.broadcastColumn(main),
+                    new ClearedRows(main)
+                        .allMarks(
+                            "SELECT id, low, high, seq, account, 0, 0, 0, 0 FROM %s WHERE id > ?1")))
         .with(id, Math.min(LOAD_ROWS, tableWeightMax))
         .list(row ->
             new Stored(

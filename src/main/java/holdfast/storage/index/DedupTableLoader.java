@@ -41,8 +41,10 @@ public final class DedupTableLoader {
           ordered.accept(RawRow.read(row, DedupTableLoader::requestOf));
           return true;
         });
-    // The newest request that is left out may be a message that retention has deleted.
-    return Math.max(newest(main, 0, from - 1, 0), new ExpiredRows(main).newestId());
+    // The newest request that is left out may have lost its row to retention or to clearing.
+    long deleted =
+        Math.max(new ExpiredRows(main).newestId(), new ClearedRows(main).prefix().upTo());
+    return Math.max(newest(main, 0, from - 1, 0), deleted);
   }
 
   /// Forces ids and times to ascend, as the deduplication table requires. An entry with an

@@ -132,7 +132,7 @@ public final class IndexCheck {
           }
           return true;
         });
-    main.query("SELECT low, high, id, seq, account FROM mark")
+    main.query(new ClearedRows(main).allMarks("SELECT low, high, id, seq, account FROM %s"))
         .visit(row -> {
           Conversation rows = conversations.get(Key.of(row));
           if (rows != null) {

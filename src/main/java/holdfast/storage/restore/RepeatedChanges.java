@@ -179,7 +179,7 @@ final class RepeatedChanges {
             "UPDATE OR IGNORE message_change SET id = message, part = 0 WHERE id > ? AND kind = 1")
         .with(appliedId)
         .update();
-    for (String table : Tables.names(Schema.versionOf(sqlite), Tables.Kind.APPEND_ONLY)) {
+    for (String table : Tables.appended(Schema.versionOf(sqlite))) {
       sqlite.query("DELETE FROM " + table + " WHERE id > ?").with(appliedId).update();
     }
   }

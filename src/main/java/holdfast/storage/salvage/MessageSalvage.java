@@ -3,6 +3,7 @@ package holdfast.storage.salvage;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.ExpiredPrefix;
 import holdfast.storage.chat.ChatRows;
+import holdfast.storage.index.ClearedRows;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.ExpiredRows;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -302,7 +303,9 @@ final class MessageSalvage {
             .query(
                 "SELECT NOT EXISTS (SELECT 1 FROM message WHERE id = ?1"
                     + " UNION ALL SELECT 1 FROM request WHERE id = ?1"
-                    + " UNION ALL SELECT 1 FROM mark WHERE id = ?1)")
+                    + " UNION ALL "
+                    + new ClearedRows(target).allMarks("SELECT 1 FROM %s WHERE id = ?1")
+                    + ")")
             .with(id)
             .number()
         != 0;

@@ -7,6 +7,7 @@ import holdfast.chat.model.EntryId;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.chat.model.Webhook;
+import holdfast.storage.index.ClearedRows;
 import holdfast.storage.index.IndexCheck;
 import holdfast.storage.snapshot.SnapshotFiles;
 import holdfast.storage.sqlite.CorruptionMarker;
@@ -51,6 +52,10 @@ public final class Salvage {
               "mark",
               "invalid rows were dropped",
               "DELETE FROM mark WHERE " + MessageSalvage.INVALID_LOCATION + " OR account < 1"),
+          new Repair(
+              "last_mark",
+              "invalid rows were dropped",
+              "DELETE FROM last_mark WHERE " + MessageSalvage.INVALID_LOCATION + " OR account < 1"),
           new Repair(
               "message_change",
               "invalid rows were dropped",
@@ -319,13 +324,14 @@ public final class Salvage {
     if (isValid) {
       return;
     }
-    long id =
+    long newestRow =
         target.number(
             Stream.concat(
-                    Tables.names(Schema.versionOf(target), Tables.Kind.APPEND_ONLY).stream(),
+                    Tables.appended(Schema.versionOf(target)).stream(),
                     Stream.of("message", "account", "room"))
                 .map(table -> "SELECT max(id) AS id FROM " + table)
                 .collect(Collectors.joining(" UNION ALL ", "SELECT max(id) FROM (", ")")));
+    long id = Math.max(newestRow, new ClearedRows(target).prefix().by());
     target
         .query(
             """

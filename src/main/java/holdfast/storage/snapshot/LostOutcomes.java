@@ -8,6 +8,7 @@ import holdfast.chat.model.EntryId;
 import holdfast.replication.log.LogEntry;
 import holdfast.storage.chat.AppliedState;
 import holdfast.storage.chat.SqliteChatState;
+import holdfast.storage.index.ClearedRows;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.sqlite.DiskFullException;
@@ -22,11 +23,13 @@ import org.slf4j.LoggerFactory;
 /// The database alone may not have every outcome that clients have received: it lags behind the log
 /// after a crash, and is empty if it had to be replaced. The missing outcomes are therefore
 /// computed by applying the rest of the log in a transaction that is then rolled back. If those
-/// entries have been compacted away, their outcomes remain unknown.
+/// entries have been compacted away, their outcomes remain unknown. So do those of cleared
+/// requests.
 ///
 /// @param knownIndex the outcomes of the entries up to this index are known
 /// @param rejected the keys of the rejected requests
-record LostOutcomes(long knownIndex, Set<Digest> rejected) {
+/// @param clearedId a rejection up to this id may be missing from `rejected`
+record LostOutcomes(long knownIndex, Set<Digest> rejected, long clearedId) {
   private static final Logger log = LoggerFactory.getLogger(LostOutcomes.class);
   private static final int CACHE_KIB = 8 * 1024;
 
@@ -43,7 +46,7 @@ record LostOutcomes(long knownIndex, Set<Digest> rejected) {
       if (applied >= entries.start().index() && applied < entries.last().index()) {
         try {
           replay(main, entries, writes);
-          return new LostOutcomes(entries.last().index(), rejectedAfter(commonId, main));
+          return read(entries.last().index(), commonId, main);
         } catch (DiskFullException e) {
           throw e;
         } catch (RuntimeException e) {
@@ -57,7 +60,7 @@ record LostOutcomes(long knownIndex, Set<Digest> rejected) {
           main.rollBack();
         }
       }
-      return new LostOutcomes(applied, rejectedAfter(commonId, main));
+      return read(applied, commonId, main);
     }
   }
 
@@ -76,6 +79,11 @@ record LostOutcomes(long knownIndex, Set<Digest> rejected) {
         applied = entry.index();
       }
     }
+  }
+
+  private static LostOutcomes read(long knownIndex, long commonId, Sqlite main) {
+    return new LostOutcomes(
+        knownIndex, rejectedAfter(commonId, main), new ClearedRows(main).prefix().upTo());
   }
 
   private static Set<Digest> rejectedAfter(long id, Sqlite main) {

@@ -30,7 +30,9 @@ final class RowBatch {
     /// Each row is a key; the rows with that key are deleted.
     DELETE,
     /// Each row is a key; the rows with greater keys are deleted.
-    DELETE_AFTER
+    DELETE_AFTER,
+    /// Each row is two keys; the rows after the first key and up to the second are deleted.
+    DELETE_RANGE
   }
 
   /// Receives the groups of a packed batch.
@@ -105,6 +107,10 @@ final class RowBatch {
 
   void deleteAfter(String table, long key) {
     put(Action.DELETE_AFTER, table, 0, key);
+  }
+
+  void deleteRange(String table, long after, long upTo) {
+    put(Action.DELETE_RANGE, table, 0, after, upTo);
   }
 
   private void put(Action action, String table, long id, Object... row) {

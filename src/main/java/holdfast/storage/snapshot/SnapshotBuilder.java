@@ -215,6 +215,7 @@ public final class SnapshotBuilder implements AutoCloseable {
       }
       case DELETE -> "DELETE FROM %s WHERE %s = ?".formatted(table, key);
       case DELETE_AFTER -> "DELETE FROM %s WHERE %s > ?".formatted(table, key);
+      case DELETE_RANGE -> "DELETE FROM %s WHERE %s > ? AND %2$s <= ?".formatted(table, key);
     };
   }
 

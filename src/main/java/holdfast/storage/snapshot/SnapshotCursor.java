@@ -23,6 +23,7 @@ import java.util.function.LongFunction;
 /// @param digest the running digest at `readIndex`, in hex
 /// @param withLog whether the copy includes log entries
 /// @param chunk identifies the last `SnapshotTail` chunk received, or 0 outside the tail
+/// @param cleared the copy has no row up to this id that was cleared; see `ClearedPrefix`
 public record SnapshotCursor(
     String sender,
     long term,
@@ -32,17 +33,20 @@ public record SnapshotCursor(
     long readIndex,
     String digest,
     boolean withLog,
-    int chunk) {
+    int chunk,
+    long cleared) {
   /// The cursor before the first part.
-  public static final SnapshotCursor START = new SnapshotCursor("", 0, 0, 0, 0, 0, "", false, 0);
+  public static final SnapshotCursor START = new SnapshotCursor("", 0, 0, 0, 0, 0, "", false, 0, 0);
 
+  /// The number of fields without `cleared`. That one is left out while it is 0, so that servers of
+  /// different releases can resume each other's transfers.
   private static final int FIELDS = 9;
 
   /// Parses a cursor. Returns `START` if the text is not a valid cursor.
   public static SnapshotCursor parse(String text) {
     String[] fields = text.split(" ", -1);
     try {
-      return fields.length == FIELDS
+      return fields.length == FIELDS || fields.length == FIELDS + 1
           ? new SnapshotCursor(
               fields[0],
               Long.parseLong(fields[1]),
@@ -52,7 +56,8 @@ public record SnapshotCursor(
               Long.parseLong(fields[5]),
               fields[6],
               Boolean.parseBoolean(fields[7]),
-              Integer.parseInt(fields[8]))
+              Integer.parseInt(fields[8]),
+              fields.length > FIELDS ? Long.parseLong(fields[FIELDS]) : 0)
           : START;
     } catch (NumberFormatException e) {
       return START;
@@ -61,18 +66,19 @@ public record SnapshotCursor(
 
   SnapshotCursor atId(long newId) {
     return new SnapshotCursor(
-        sender, term, schema, begunId, newId, readIndex, digest, withLog, chunk);
+        sender, term, schema, begunId, newId, readIndex, digest, withLog, chunk, cleared);
   }
 
   SnapshotCursor atChunk(int newChunk) {
     return new SnapshotCursor(
-        sender, term, schema, begunId, id, readIndex, digest, withLog, newChunk);
+        sender, term, schema, begunId, id, readIndex, digest, withLog, newChunk, cleared);
   }
 
   @Override
   public String toString() {
     return "%s %d %d %d %d %d %s %s %d"
-        .formatted(sender, term, schema, begunId, id, readIndex, digest, withLog, chunk);
+            .formatted(sender, term, schema, begunId, id, readIndex, digest, withLog, chunk)
+        + (cleared == 0 ? "" : " " + cleared);
   }
 
   /// Returns whether a primary can resume this snapshot transfer. It can if it sent the most recent

@@ -4,6 +4,7 @@ import holdfast.chat.model.EntryId;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
+import holdfast.storage.index.ClearedRows;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.log.LogFiles;
@@ -35,6 +36,8 @@ import java.util.function.Consumer;
 ///   which is the same on every server.
 /// - Messages and reactions can change. If one changes after it was sent, it is sent again together
 ///   with its row of `message_change`.
+/// - Old requests and read marks are cleared. If that happens after they were sent, the receiver is
+///   told to delete them (`ClearedRanges`).
 /// - The last few rows and the small tables form the *tail*, which is read in a single transaction.
 ///
 /// The snapshot is aborted if a message contradicts the conversation index (`RowVerifier`). It
@@ -223,9 +226,12 @@ final class SnapshotSource implements SnapshotStore.Source {
     RowBatch rows = new RowBatch();
     // Make the receiver delete its rows after the cursor. It has such rows if an earlier transfer
     // of the tail was interrupted.
-    List<String> appended = tables(Tables.Kind.BY_MESSAGE, Tables.Kind.APPEND_ONLY);
+    List<String> appended =
+        tables(Tables.Kind.BY_MESSAGE, Tables.Kind.APPEND_ONLY, Tables.Kind.CLEARED);
     appended.forEach(table -> rows.deleteAfter(table, cursor.id()));
     rows.deleteAfter("copied_log", copied);
+    long clearedHere = new ClearedRows(sqlite).prefix().upTo();
+    long cleared = ClearedRanges.add(rows, sqlite, cursor, clearedHere);
     long upTo = now.id();
     for (String table : appended) {
       upTo =
@@ -238,8 +244,17 @@ final class SnapshotSource implements SnapshotStore.Source {
     rows.truncateAfter(upTo);
     SnapshotCursor to =
         new SnapshotCursor(
-            log.memberKey(), term, schema, begunId, upTo, now.index(), now.digest(), withLog, 0);
-    if (upTo < now.id()) {
+            log.memberKey(),
+            term,
+            schema,
+            begunId,
+            upTo,
+            now.index(),
+            now.digest(),
+            withLog,
+            0,
+            cleared);
+    if (upTo < now.id() || cleared < clearedHere) {
       return Optional.of(compress -> part(reached, to, begins, false, rows.packed(compress)));
     }
     LogPosition position = SnapshotState.of(sqlite).position();

@@ -43,6 +43,9 @@ final class TimelineMove {
   private static final String OUTCOME_UNKNOWN =
       "the server lost its database, so it is unknown whether the write was acknowledged or rejected";
 
+  private static final String OUTCOME_CLEARED =
+      "the write is so old that it is no longer known whether it was acknowledged or rejected";
+
   private final Sqlite old;
   private final LogFiles entries;
   private final WriteCodec writes;
@@ -104,14 +107,31 @@ final class TimelineMove {
     while (index < entries.last().index()) {
       for (LogEntry entry : entries.read(index + 1, Integer.MAX_VALUE, STEP_BYTES)) {
         if (isWanted(entry, outcomes.rejected())) {
-          into.add(
-              idOf(entry.position()),
-              entry.command(),
-              Optional.of(OUTCOME_UNKNOWN).filter(_ -> entry.index() > outcomes.knownIndex()));
+          into.add(idOf(entry.position()), entry.command(), whyUnknown(entry, outcomes));
         }
         index = entry.index();
       }
     }
+  }
+
+  /// Returns why the outcome of a write that is not known as rejected is unknown, if it is.
+  private Optional<String> whyUnknown(LogEntry entry, LostOutcomes outcomes) {
+    if (entry.index() > outcomes.knownIndex()) {
+      return Optional.of(OUTCOME_UNKNOWN);
+    }
+    long id = idOf(entry.position());
+    return Optional.of(OUTCOME_CLEARED).filter(_ -> id <= outcomes.clearedId() && !hasRow(id));
+  }
+
+  /// Returns whether the command has left a message or an event, which proves its success.
+  private boolean hasRow(long id) {
+    return old.query(
+                "SELECT EXISTS (SELECT 1 FROM message WHERE id = ?1"
+                    + " UNION ALL SELECT 1 FROM room_event WHERE id = ?1"
+                    + " UNION ALL SELECT 1 FROM message_change WHERE id = ?1)")
+            .with(id)
+            .number()
+        != 0;
   }
 
   /// Keeps the old database under a second file name, so that it survives when the snapshot

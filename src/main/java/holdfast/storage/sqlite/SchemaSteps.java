@@ -288,6 +288,10 @@ final class SchemaSteps {
           UPDATE room SET keeper = 0, keeper_role = 0 WHERE keeper <> 0 AND EXISTS (
             SELECT 1 FROM room_member m CROSS JOIN account a ON a.id = m.account
             WHERE m.room = room.id AND m.role = 2 AND a.disabled > 0 AND a.password_hash <> '');
+          -- See ClearedRows. The columns are those of mark.
+          CREATE TABLE last_mark(id INTEGER PRIMARY KEY, account INTEGER NOT NULL,
+            low INTEGER NOT NULL, high INTEGER NOT NULL, seq INTEGER NOT NULL) STRICT;
+          CREATE UNIQUE INDEX last_mark_of_reader ON last_mark(low, high, account);
           CREATE INDEX deleted_message ON message_change(low, high, seq) WHERE kind = 1;
           -- message: the newest one of the deletion. Existing reasons move here from message_change,
           -- unless that message has expired, or has been purged (account 0).

@@ -17,6 +17,9 @@ public final class Tables {
     BY_MESSAGE,
     /// Keyed by the ascending id of a command. Rows are never changed or deleted.
     APPEND_ONLY,
+    /// Like `APPEND_ONLY`, except that rows are deleted when the `ClearedPrefix` passes them. Those
+    /// that remain then are never changed or deleted.
+    CLEARED,
     /// Small, and copied as a whole.
     MUTABLE,
     /// Derived by each server (see `ConversationIndex`), and neither copied nor compared.
@@ -58,11 +61,11 @@ public final class Tables {
         message:of_message id emoji account:kept
       expired_reply | BY_MESSAGE | 5 | grows with expired replies
         id root root_seq
-      mark | APPEND_ONLY | 1 | grows with reading
+      mark | CLEARED | 1 | the read marks of ChatLimits.requestAgeMs; see ClearingRules
         id account:kept low high seq
       room_event | APPEND_ONLY | 1 | grows with changes to rooms and their members
         id part room:kept change account:kept by:kept detail
-      request | APPEND_ONLY | 1 | grows with writes other than messages
+      request | CLEARED | 1 | the writes of ChatLimits.requestAgeMs, and grows with room_event
         id time:time principal key_high key_low payload_high payload_low code message
       message_change | APPEND_ONLY | 1 | grows with edits, deletions, reactions and expired messages
         id part kind message:kept low high seq account:kept emoji
@@ -116,6 +119,8 @@ public final class Tables {
         id part account:kept room:kept name retired
       deletion_reason | MUTABLE | 6 | grows with deletions that have a reason, until their messages go
         message:of_message account:kept reason
+      last_mark | MUTABLE | 6 | one per conversation and reader
+        id account:kept low high seq
       timeline | MUTABLE | 1 | EntryId.TIMELINE_NUMBER_MAX
         timeline first_id
       state | MUTABLE | 1 | one row
@@ -165,7 +170,12 @@ public final class Tables {
   }
 
   public static List<String> replicated(int schema) {
-    return names(schema, Kind.BY_MESSAGE, Kind.APPEND_ONLY, Kind.MUTABLE);
+    return names(schema, Kind.BY_MESSAGE, Kind.APPEND_ONLY, Kind.CLEARED, Kind.MUTABLE);
+  }
+
+  /// Returns the tables to which commands append rows under their own ids.
+  public static List<String> appended(int schema) {
+    return names(schema, Kind.APPEND_ONLY, Kind.CLEARED);
   }
 
   /// Returns a table's first column, with which its primary key begins.

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -99,6 +101,25 @@ final class RowComparisonTest {
     Map<ServerId, RowComparison.Source> servers =
         Map.of(new ServerId(1), shortLivedRow(1, 5), new ServerId(2), shortLivedRow(2, 3));
     assertEquals(List.of(), new RowComparison(servers, failures::add).differences("message_flag"));
+  }
+
+  @Test
+  void equalServersDoNotDifferWhileTheirOldestRowsAreDeleted() {
+    for (long seed = 0; seed < 500; seed++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      Table shared = new Table();
+      RowComparison.Source clearing =
+          request -> {
+            for (int rows = random.nextInt(-5, 4); rows > 0; rows--) {
+              shared.texts.pollFirstEntry();
+            }
+            return shared.read(request);
+          };
+      Map<ServerId, RowComparison.Source> servers =
+          Map.of(new ServerId(1), clearing, new ServerId(2), shared);
+      assertEquals(
+          List.of(), new RowComparison(servers, failures::add).differences("mark"), "seed " + seed);
+    }
   }
 
   /// Returns a server that is at the index `first`, and at `later` once a request waits for one.

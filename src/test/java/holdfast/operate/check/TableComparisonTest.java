@@ -42,6 +42,18 @@ final class TableComparisonTest {
   }
 
   @Test
+  void tablesThatChangedWhileTheyWereReadAreLeftToTheComparisonOfRows() {
+    for (int server = 1; server <= 2; server++) {
+      var changing = new OkPayload.TableCheck("mark", 0, server, "d" + server);
+      comparison.add(
+          new ServerId(server),
+          new OkPayload.Checked(9, 0, Optional.empty(), List.of(changing), List.of()));
+    }
+    assertEquals(List.of(), comparison.differences());
+    assertEquals(List.of("mark"), comparison.unprovenTables());
+  }
+
+  @Test
   void differencesNameServers() {
     found(1, Optional.of("d"), 2_500, "m");
     found(2, Optional.of("d"), 2_500, "other");

@@ -458,9 +458,20 @@ public final class ChatModel {
           Optional.of(event).filter(_ -> exists(e.conversation(), e.seq() + 1));
       case ChatEvent.RoomChanged changed -> Optional.of(event).filter(_ -> !isReplaced(changed));
       case ChatEvent.Renamed renamed -> Optional.of(event).filter(_ -> isAlias(renamed));
-      case ChatEvent.ReadMoved _, ChatEvent.Announced _, ChatEvent.TokensRevoked _ ->
-          Optional.of(event);
+      case ChatEvent.ReadMoved read -> Optional.of(event).filter(_ -> !isCleared(read));
+      case ChatEvent.Announced _, ChatEvent.TokensRevoked _ -> Optional.of(event);
     };
+  }
+
+  private boolean isCleared(ChatEvent.ReadMoved read) {
+    long cleared = state.cleared().upTo();
+    return events.stream()
+        .anyMatch(event ->
+            event instanceof ChatEvent.ReadMoved later
+                && later.id() > read.id()
+                && later.id() <= cleared
+                && later.account() == read.account()
+                && later.conversation().equals(read.conversation()));
   }
 
   /// Returns whether the event has created an alias that still exists.

@@ -371,6 +371,11 @@ final class SnapshotStreamTest {
                 text.matches("(?s).*" + change + table + "\\b.*"), file + ": " + change + table);
           }
         }
+        for (String table : Tables.names(Schema.MAIN.version(), Tables.Kind.CLEARED)) {
+          assertFalse(text.matches("(?s).*(UPDATE|REPLACE INTO) " + table + "\\b.*"), table);
+          boolean deletes = text.matches("(?s).*DELETE FROM " + table + "\\b.*");
+          assertFalse(deletes && !file.endsWith("ClearedRows.java"), file + ": " + table);
+        }
         for (String table : Tables.names(Schema.MAIN.version(), Tables.Kind.BY_MESSAGE)) {
           for (String change : List.of("UPDATE ", "DELETE FROM ", "REPLACE INTO ")) {
             boolean changes = text.matches("(?s).*" + change + table + "\\b.*");

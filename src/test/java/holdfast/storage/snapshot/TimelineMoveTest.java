@@ -259,6 +259,29 @@ final class TimelineMoveTest {
     }
   }
 
+  /// A timeline can clear its own requests if it did not know that it had a rival.
+  @Test
+  void writesWhoseRejectionsMayHaveBeenClearedAreListedAndNotSubmitted() throws Exception {
+    try (TimelineServer winner = server("winner");
+        TimelineServer loser = server("loser")) {
+      bootstrap(winner, loser);
+      Command rejected = TimelineServer.register("alice", "again");
+      loser.write(
+          TERM,
+          new Command.Members(1, false, Command.VERSION_1_6),
+          note("mine"),
+          rejected,
+          new Command.Clear(StoreFixture.LIMITS.requestAgeMs() + 2, 9));
+      winner.write(FIRST, ALONE);
+      loser.moveTo(winner);
+      assertEquals(1, loser.store.rescuedWrites().waiting());
+      assertEquals(List.of("mine"), texts(loser.waiting()));
+      assertEquals(
+          List.of(rejected),
+          loser.store.rescuedWrites().unreplayable(0, 10).stream().map(w -> w.command()).toList());
+    }
+  }
+
   private static void loseDatabase(TimelineServer server) throws Exception {
     server.close();
     DataDirectory.delete(server.directory.resolve(DataDirectory.MAIN));

@@ -91,7 +91,9 @@ class TablesTest {
         String key =
             "SELECT name FROM pragma_table_info('%s') WHERE pk = 1".formatted(table.name());
         assertEquals(strings(sqlite, key), List.of(Tables.keyOf(table.name())));
-        assertTrue(table.kind() != Kind.APPEND_ONLY || Tables.keyOf(table.name()).equals("id"));
+        assertTrue(
+            !Tables.appended(Schema.MAIN.version()).contains(table.name())
+                || Tables.keyOf(table.name()).equals("id"));
         assertFalse(table.bound().isBlank(), table::name);
       }
     }
