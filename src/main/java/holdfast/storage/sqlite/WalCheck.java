@@ -114,6 +114,8 @@ public final class WalCheck {
       }
       // Two states differ in their digests, so this is one state with a flipped bit.
       isAhead |= differing == 1 && frame.page() == statePage && !frame.isValid();
+      // An interrupted checkpoint may have copied such a frame, but not the state.
+      isAhead |= differing == 1 && !frame.isValid() && isStampOfStoredPage(frame);
     }
     // A checkpoint copies whole transactions.
     List<Frame> reached =
@@ -139,6 +141,14 @@ public final class WalCheck {
       return frames.isBroken() ? Result.TORN : Result.INTACT;
     }
     return isWhole ? Result.SUPERSEDED : Result.MIXED;
+  }
+
+  /// Returns whether the frame's stamp was made for the content that the database has.
+  private boolean isStampOfStoredPage(Frame frame) throws IOException {
+    ByteBuffer stored =
+        WalFrames.read(database, (frame.page() - 1) * PAGE_BYTES, PageStamp.CONTENT_BYTES);
+    ByteBuffer page = WalFrames.read(wal, frame.offset(), PAGE_BYTES);
+    return PageStamp.matches(page.put(0, stored, 0, PageStamp.CONTENT_BYTES), PageStamp.UNNUMBERED);
   }
 
   /// Returns the last frame of each page.
