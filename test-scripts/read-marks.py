@@ -42,14 +42,18 @@ YEAR = [
     " SELECT :first + n * (:readers + 1), 0, :room + n % :rooms, 1 + n / :rooms,"
     f" {MEMBER.format('n / :rooms')}, :start + n * :span / :messages, sentence(), 0, 0,"
     " lower(hex(randomblob(12))), random(), random() FROM n",
-    "WITH RECURSIVE reader(k) AS (SELECT 1 UNION ALL SELECT k + 1 FROM reader WHERE k < :readers)"
-    " INSERT INTO mark(id, account, low, high, seq)"
-    f" SELECT id + k, {MEMBER.format('n / :rooms + k')}, 0, high, seq"
-    " FROM (SELECT id, high, seq, (id - :first) / (:readers + 1) AS n FROM message)"
-    " CROSS JOIN reader",
-    "INSERT INTO request(id, time, principal, key_high, key_low, payload_high, payload_low, code,"
-    " message) SELECT id, :start + (id - :first) / (:readers + 1) * :span / :messages, account,"
-    " random(), random(), random(), random(), '', '' FROM mark",
+    (
+        "WITH RECURSIVE reader(k) AS (SELECT 1 UNION ALL SELECT k + 1 FROM reader WHERE k < :readers)"
+        " INSERT INTO mark(id, account, low, high, seq)"
+        f" SELECT id + k, {MEMBER.format('n / :rooms + k')}, 0, high, seq"
+        " FROM (SELECT id, high, seq, (id - :first) / (:readers + 1) AS n FROM message)"
+        " CROSS JOIN reader"
+    ),
+    (
+        "INSERT INTO request(id, time, principal, key_high, key_low, payload_high, payload_low, code,"
+        " message) SELECT id, :start + (id - :first) / (:readers + 1) * :span / :messages, account,"
+        " random(), random(), random(), random(), '', '' FROM mark"
+    ),
     "UPDATE state SET (applied_index, applied_id) = (SELECT max(id), max(id) FROM mark)",
 ]
 
