@@ -158,8 +158,12 @@ final class EventAudienceTest {
         .toList();
   }
 
-  /// Attaches a file to some messages, and removes the recent files in place of a `Seen`.
+  /// Attaches a file to some messages, and removes the recent files in place of a `Seen`. So it
+  /// does for a `Clear`, after which only the memory would have the superseded read marks.
   private Command withFiles(Command command) {
+    if (command instanceof Command.Clear clear) {
+      return withFiles(new Command.Seen(clear.time(), List.of()));
+    }
     long id = model.lastId();
     if (command instanceof Command.Send send && id % 3 == 0) {
       StoredFile file = new StoredFile(fileId(id), send.request().account(), 1, "0".repeat(64));
