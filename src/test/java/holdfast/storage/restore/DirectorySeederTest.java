@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,12 +44,31 @@ import org.junit.jupiter.api.io.TempDir;
 /// Backups, directories seeded from them, and directories of stopped servers.
 final class DirectorySeederTest {
   private static final int COMMANDS = 300;
+  private static final int MESSAGES_MIN = 10;
+
+  /// Searched for, because some random chats end without messages.
+  private static final long SEED =
+      LongStream.range(0, 100)
+          .filter(DirectorySeederTest::leavesMessages)
+          .findFirst()
+          .orElseThrow();
+
   private static final Instant NOW = Instant.parse("2026-12-22T03:10:00Z");
 
   @TempDir Path temp;
 
   private final ChatModel model = new ChatModel();
-  private final RandomChat chat = new RandomChat(new SplittableRandom(5), model);
+  private final RandomChat chat = new RandomChat(new SplittableRandom(SEED), model);
+
+  private static boolean leavesMessages(long seed) {
+    ChatModel trial = new ChatModel();
+    RandomChat commands = new RandomChat(new SplittableRandom(seed), trial);
+    var _ = trial.apply(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
+    while (trial.lastId() < COMMANDS) {
+      var _ = trial.apply(commands.next());
+    }
+    return trial.state().messages().size() >= MESSAGES_MIN;
+  }
 
   private StoreFixture source() {
     StoreFixture fixture = new StoreFixture(temp.resolve("source"));
