@@ -15,6 +15,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.MessageFlag;
 import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.Room;
 import holdfast.storage.StoreFixture;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
@@ -360,18 +361,20 @@ public final class ChatModel {
   }
 
   public List<Account> users(String pattern) {
+    String withoutAlias = state.accountNamed(pattern).map(Account::username).orElse(pattern);
     return accounts.stream()
         .map(account -> state.account(account).orElseThrow())
-        .filter(account -> fits(pattern.replaceAll("\\*+", "*"), account.username()))
+        .filter(account -> fits(withoutAlias.replaceAll("\\*+", "*"), account.username()))
         .filter(account -> !account.isDeleted())
         .sorted(Comparator.comparing(Account::username))
         .toList();
   }
 
   public List<RoomRow> rooms(long account, String pattern) {
+    String withoutAlias = state.roomNamed(pattern).map(Room::name).orElse(pattern);
     return rooms.stream()
         .map(id -> state.room(id).orElseThrow())
-        .filter(room -> !room.closed() && fits(pattern, room.name()))
+        .filter(room -> !room.closed() && fits(withoutAlias, room.name()))
         .map(room -> {
           boolean member = state.member(room.id(), account).isPresent();
           boolean invited = state.isInvited(room.id(), account);
