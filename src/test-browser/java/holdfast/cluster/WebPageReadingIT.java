@@ -57,6 +57,7 @@ final class WebPageReadingIT {
 
   private static final String TALL = "tall\n".repeat(14);
   private static final int BACKLOG = 220;
+  private static final int ROWS_PER_STEP = 5;
 
   private ServerProcesses servers;
   private Browsers browsers;
@@ -126,12 +127,8 @@ final class WebPageReadingIT {
     for (Step step : steps) {
       int start = position();
       run(step, true);
-      ServerProcesses.await(
-          "reading on after " + step + " counts",
-          () -> {
-            chat.log().evaluate(READ_ON);
-            return position() > start;
-          });
+      readOn();
+      ServerProcesses.await("reading on after " + step + " counts", () -> position() > start);
       assertOnlyShownIsRead(step);
     }
     screenshot("reading");
@@ -169,6 +166,19 @@ final class WebPageReadingIT {
         chat.log().locator("[data-seq]").first().waitFor();
       }
     }
+  }
+
+  /// Scrolls until further rows have been shown, also above the button that covers the lowest ones.
+  /// The distance does not depend on how soon the server learns of it.
+  private void readOn() throws InterruptedException {
+    String lowest = "() => Math.max(...shown)";
+    int goal = (Integer) page.evaluate(lowest) + ROWS_PER_STEP;
+    ServerProcesses.await(
+        "further rows are shown",
+        () -> {
+          chat.log().evaluate(READ_ON);
+          return (Integer) page.evaluate(lowest) >= goal;
+        });
   }
 
   private void open(int seed, int width, int height) throws Exception {
