@@ -575,7 +575,7 @@ public sealed interface Command {
 
   /// Erases what a deleted account has written outside its messages; see `ErasureRules`.
   ///
-  /// @param rooms the rooms whose topic or title may be from it
+  /// @param rooms the rooms whose topic or title may be from it, and its groups
   /// @param isLast whether its messages and reactions are gone, and no other rooms are left, so
   ///   that it also loses its name
   @Since(VERSION_1_6)

@@ -13,20 +13,27 @@ import holdfast.chat.model.RoomOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// The last step of erasing a deleted account, after `MessageRules.removeWritten` has deleted its
-/// messages and reactions. It removes the account's topics and titles, and gives it an
-/// [ErasedName]. Rows refer to accounts by id, so that takes the name out of every response.
+/// messages and reactions. It removes the account's topics and titles, renames its groups, and
+/// gives it an [ErasedName]. Rows refer to accounts by id, so that takes the name out of every
+/// response.
 ///
 /// Reasons, past reactions and announcements are in append-only rows. They are withheld from
 /// clients once their author has an erased name: see `EventEncoder`, `ErasedTexts` and `ListReads`.
 final class ErasureRules {
+  /// Clients make a group's name from its members' names, and cut it at this length.
+  private static final int CUT_GROUP_NAME_LENGTH = 32;
+
   private final ChatState state;
   private final RoomSettingRules settings;
+  private final NameRules nameRules;
 
   ErasureRules(ChatState state) {
     this.state = state;
     this.settings = new RoomSettingRules(state);
+    this.nameRules = new NameRules(state);
   }
 
   /// Erases the account's texts in the command's rooms. One on hold keeps them, and the account
@@ -36,12 +43,21 @@ final class ErasureRules {
     if (account.isEmpty()) {
       return change.reject(RejectionCode.FORBIDDEN, "delete the account before erasing it");
     }
+    List<String> names = new ArrayList<>(state.accountAliases(erase.account()));
+    names.add(Account.originalName(account.get().username()));
     boolean isComplete = erase.isLast();
-    for (long room : erase.rooms()) {
-      Optional<Room> open = state.room(room).filter(found -> !found.closed());
-      if (open.isPresent()) {
-        isComplete &= eraseTexts(change, erase.account(), open.get());
-      }
+    List<Room> rooms =
+        erase.rooms().stream()
+            .distinct()
+            .flatMap(id -> state.room(id).stream())
+            .filter(room -> !room.closed())
+            .toList();
+    for (Room room : rooms) {
+      isComplete &= eraseTexts(change, erase.account(), room);
+    }
+    // Renames come afterwards, because a command's room events must have consecutive parts.
+    for (Room room : rooms) {
+      isComplete &= renameGroup(change, names, room);
     }
     if (isComplete && !account.get().isErased()) {
       eraseName(change, account.get());
@@ -77,6 +93,38 @@ final class ErasureRules {
     return true;
   }
 
+  /// Renames a group that is named after the account. Returns false if a hold keeps that name.
+  private boolean renameGroup(ChatChange change, List<String> names, Room room) {
+    long id = room.id();
+    if (!state.roomOptions(id).isGroup()) {
+      return true;
+    }
+    boolean isNamed = mayContain(room.name(), names);
+    if (state.isOnHold(ConversationId.room(id))) {
+      return !isNamed;
+    }
+    if (isNamed) {
+      nameRules.setRoomName(change, id, room.name(), freeGroupName(id));
+    }
+    if (state.roomAliases(id).stream().anyMatch(alias -> mayContain(alias, names))) {
+      state.hideRoomAliases(id);
+    }
+    return true;
+  }
+
+  private static boolean mayContain(String group, List<String> names) {
+    return group.length() >= CUT_GROUP_NAME_LENGTH || names.stream().anyMatch(group::contains);
+  }
+
+  private String freeGroupName(long room) {
+    String name = "#group-" + Long.toString(room, Character.MAX_RADIX);
+    return IntStream.iterate(1, number -> number + 1)
+        .mapToObj(number -> number == 1 ? name : name + "-" + number)
+        .filter(one -> state.roomNamed(one).isEmpty() && nameRules.reservedFor(one).isEmpty())
+        .findFirst()
+        .orElseThrow();
+  }
+
   private boolean isAuthor(long account, long room, RoomChange text) {
     return state
         .lastChangeOfText(room, text)
@@ -90,7 +138,10 @@ final class ErasureRules {
     names.add(account.username());
     removeFromPreferences(names);
     state.removeBlocksAgainst(id);
-    state.renameAccount(change.id(), change.events().size(), id, ErasedName.of(id));
+    // Only connected clients get this event, because the former name is no alias.
+    ChatEvent event =
+        change.emit(part -> new ChatEvent.Renamed(change.id(), part, id, 0, account.username()));
+    state.renameAccount(event.id(), event.part(), id, ErasedName.of(id));
     state.retireAliases(id);
     state.addAdminAction(
         new AdminAction(
@@ -101,9 +152,6 @@ final class ErasureRules {
             id,
             0,
             account.username()));
-    // Servers refresh the name that they have cached, as for a guest who has left.
-    change.emit(
-        part -> new ChatEvent.TokensRevoked(change.id(), part, id, account.generation(), true));
   }
 
   /// Removes other users' settings that contain one of the names.

@@ -103,11 +103,16 @@ final class NameRules {
     if (rejection.isPresent()) {
       return rejection.get();
     }
+    setRoomName(change, id, old, name);
+    return change.done();
+  }
+
+  /// Gives a room a name that has been checked.
+  void setRoomName(ChatChange change, long id, String old, String name) {
     ChatEvent event = change.emit(part -> new ChatEvent.Renamed(change.id(), part, 0, id, old));
     state.renameRoom(event.id(), event.part(), id, name);
     Preferences.SETTINGS.forEach(
         setting -> state.movePreferenceOfMembers(id, setting + old, setting + name));
-    return change.done();
   }
 
   Outcome renameAccount(ChatChange change, Command.RenameAccount rename) {

@@ -33,6 +33,10 @@ public interface NameState {
   /// Returns the room's aliases, oldest first.
   List<String> roomAliases(long room);
 
+  /// Stops listing and replaying the room's aliases. They still resolve, so that no other room gets
+  /// what is sent to them.
+  void hideRoomAliases(long room);
+
   /// Renames an open room, like [#renameAccount].
   void renameRoom(long id, int part, long room, String newName);
 

@@ -439,7 +439,9 @@ public final class MemoryChatState implements ChatState {
   public Optional<List<Long>> lastOwners(String name) {
     return rooms.values().stream()
         .filter(room ->
-            room.closed() && (room.name().equals(name) || roomAliases(room.id()).contains(name)))
+            room.closed()
+                && (room.name().equals(name)
+                    || formerNames.containsKey(new FormerName(0, room.id(), name))))
         .max(
             Comparator.comparingLong((Room room) -> closing(room.id()).id())
                 .thenComparingLong(Room::id))
@@ -467,6 +469,15 @@ public final class MemoryChatState implements ChatState {
     for (long account : accountsIn(room)) {
       preference(account, from).ifPresent(value -> setPreference(account, to, value));
       removePreference(account, from);
+    }
+  }
+
+  @Override
+  public void hideRoomAliases(long room) {
+    for (String alias : roomAliases(room)) {
+      FormerName former = new FormerName(0, room, alias);
+      Rename rename = formerNames.get(former);
+      put(formerNames, former, new Rename(rename.id(), rename.part(), true));
     }
   }
 
@@ -785,7 +796,9 @@ public final class MemoryChatState implements ChatState {
     Check.that(!old.closed() && rowsOf(members, id).isEmpty(), "%s is closed", old);
     put(rooms, id, new Room(id, old.name(), old.topic(), old.isPrivate(), true, old.pins()));
     remove(openRooms, old.name());
-    roomAliases(id).forEach(alias -> remove(openRooms, alias));
+    formerNames.keySet().stream()
+        .filter(former -> former.room() == id)
+        .forEach(former -> remove(openRooms, former.name()));
     insert(closedAt, id, now);
     removeAllFrom(id);
   }

@@ -35,10 +35,11 @@ import tools.jackson.databind.JsonNode;
 final class ErasureTest {
   private static final String MARKER = "xyzzy";
   private static final String NAME = MARKER + ".vera";
+  private static final String ALIAS = MARKER;
   private static final String EMOJI = "🦆";
 
   private static final Set<String> IRC_WRITES = Set.of("PART", "KICK", "REDACT");
-  private static final List<String> ROOMS = List.of("#shared", "#hers", "#retitled", "#group");
+  private static final List<String> ROOMS = List.of("#shared", "#hers", "#retitled");
 
   @TempDir private Path directory;
 
@@ -59,9 +60,10 @@ final class ErasureTest {
     servers.register("banned");
     try (RawClient other = servers.as(ann, 1);
         RawClient kicked = servers.as(servers.register("kicked"), 1);
-        RawClient vera = servers.as(servers.register(NAME), 1)) {
+        RawClient vera = servers.as(servers.register(ALIAS), 1)) {
       other.ok("CREATE_ROOM", "{'room':'#shared'}");
       cursor = other.event("ROOM").path("cursor").asString();
+      run("user", "rename", ALIAS, NAME);
       run("user", "admin", NAME);
       vera.ok("CREATE_ROOM", "{'room':'#hers','topic':'xyzzy topic'}");
       other.ok("CREATE_ROOM", "{'room':'#retitled'}");
@@ -76,12 +78,13 @@ final class ErasureTest {
       other.ok("SEND", "{'to':'@%s','text':'plans for you'}".formatted(NAME));
       other.ok(
           "CREATE_GROUP",
-          "{'room':'#group','title':'Ann, Xyzzy','usernames':['%s','kicked']}".formatted(NAME));
+          "{'room':'#ann-xyzzy','title':'Ann, Xyzzy','usernames':['%s','kicked']}".formatted(NAME));
       WRITES.lines().map(line -> line.split(" ", 2)).forEach(write -> ask(vera, write));
       vera.ok(
           "SEND",
           FileClient.message("#shared", FileClient.upload(vera, new byte[] {1}), "xyzzy.txt"));
       other.ok("SET_TOPIC", "{'room':'#retitled','topic':'topic of ann'}");
+      other.ok("SET_PREFERENCE", "{'name':'mute.#ann-xyzzy','value':'true'}");
       other.ok("SAVE", "{'conversation':'#shared','seq':3}");
       other.ok("SET_PREFERENCE", "{'name':'mute.@%s','value':'true'}".formatted(NAME));
       other.ok("SET_PREFERENCE", "{'name':'ignore','value':'%s banned'}".formatted(NAME));
@@ -97,7 +100,7 @@ final class ErasureTest {
       SEND {'to':'#shared','text':'xyzzy reply','reply_to':1}
       EDIT {'conversation':'#shared','seq':4,'text':'xyzzy edit'}
       SEND {'to':'#hers','text':'xyzzy plans'}
-      SEND {'to':'#group','text':'xyzzy plans'}
+      SEND {'to':'#ann-xyzzy','text':'xyzzy plans'}
       SEND {'to':'@ann','text':'xyzzy plans'}
       REACT {'conversation':'#shared','seq':1,'emoji':'🦆'}
       REACT {'conversation':'@ann','seq':1,'emoji':'🦆'}
@@ -191,6 +194,7 @@ final class ErasureTest {
       read.add(
           reader.ask("REGISTER", TestServers.credentials(NAME)).at("/payload/code").asString());
       assertEquals("USERNAME_TAKEN", read.getFirst());
+      reader.error("USERNAME_TAKEN", "REGISTER", TestServers.credentials(ALIAS));
       read.add(reader.ok("LOGIN", TestServers.credentials("ann")).toString());
       reader.error("NO_SUCH_USER", "HISTORY", "{'conversation':'@%s'}".formatted(NAME));
       String erased =

@@ -123,6 +123,12 @@ public final class FormerNameRows {
         .update();
   }
 
+  void hideOfRoom(long room) {
+    main.query("UPDATE former_name SET retired = 1 WHERE room = ? AND room <> 0")
+        .with(room)
+        .update();
+  }
+
   void retire(long account) {
     main.query("UPDATE former_name SET retired = 1 WHERE account = ? AND account <> 0")
         .with(account)

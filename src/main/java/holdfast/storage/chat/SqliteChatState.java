@@ -199,6 +199,11 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public void hideRoomAliases(long room) {
+    formerNames.hideOfRoom(room);
+  }
+
+  @Override
   public void retireAliases(long account) {
     accountAliases(account).forEach(names::invalidate);
     formerNames.retire(account);
