@@ -50,9 +50,10 @@ public final class Visibility {
 
   /// Returns whether `receiver`, who is in the event's audience, gets it.
   public boolean receives(long receiver, ChatEvent event) {
-    return event instanceof ChatEvent.Renamed renamed && renamed.account() != 0
-        ? knows(receiver, renamed.account())
-        : !isHiddenFromExternal(receiver, event) || !isExternal(receiver);
+    if (event instanceof ChatEvent.Renamed renamed && renamed.account() != 0) {
+      return knows(receiver, renamed.account());
+    }
+    return !isHiddenFromExternal(receiver, event) || !isExternal(receiver);
   }
 
   /// Returns whether the event is an announcement, or names an account that is not in the room.
