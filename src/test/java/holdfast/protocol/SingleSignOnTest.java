@@ -531,6 +531,22 @@ final class SingleSignOnTest {
   }
 
   @Test
+  void appPasswordWorksUnderAFormerName() throws Exception {
+    Map<String, Object> claims = staff("maiden.name");
+    claims.put("auth_time", clock.instant().getEpochSecond());
+    TestUser user = finish(visit(claims));
+    try (RawClient browser = servers.as(user, 3);
+        RawClient operator = servers.operator(3);
+        RawClient app = servers.client(3)) {
+      String secret = browser.ok("APP_PASSWORD", "{}").path("password").asString();
+      operator.ok("RENAME_ACCOUNT", "{'username':'maiden.name','name':'married.name'}");
+      assertEquals(
+          "married.name",
+          app.ok("LOGIN", password("maiden.name", secret)).path("username").asString());
+    }
+  }
+
+  @Test
   void appPasswordCanBeRevokedAndExpiresWithTheSignInAfterTwoWeeks() throws Exception {
     Map<String, Object> claims = staff("irc.user");
     claims.put("auth_time", clock.instant().getEpochSecond());

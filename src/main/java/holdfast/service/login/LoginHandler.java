@@ -167,8 +167,7 @@ public final class LoginHandler {
     }
     Account account = authenticate(request, responder.connection().origin());
     checkUsable(account);
-    boolean isNamed = given.username().map(account.username()::equals).orElse(true);
-    if (!isNamed) {
+    if (!given.username().map(name -> hasName(account, name)).orElse(true)) {
       throw badCredentials();
     }
     // The rest is the account's work. Otherwise it could evade its quota by reconnecting. The turn
@@ -180,6 +179,12 @@ public final class LoginHandler {
         throw badCredentials();
       }
     }
+  }
+
+  /// Returns whether `name` is the account's name or one of its aliases.
+  private boolean hasName(Account account, String name) {
+    return account.username().equals(name)
+        || reads.accountNamed(name).filter(named -> named.id() == account.id()).isPresent();
   }
 
   /// If the request's password is an app password, converts the request into a login by token,
