@@ -143,6 +143,35 @@ class IrcExtensionsTest {
   }
 
   @Test
+  void awayStatusReadMarkersAndMessageIdsSurviveARename() throws Exception {
+    String alice = servers.newUser("alice").name();
+    String alicia = TestServers.freshName("alicia");
+    String robert = TestServers.freshName("robert");
+    TestServers.TestUser bob = servers.newUser("bob");
+    try (RawClient json = servers.as(bob, 1);
+        IrcSocket client = IrcSocket.signIn(irc, alice, ALL);
+        RawClient operator = servers.operator(1)) {
+      json.ok("SEND", "{'to':'@%s','text':'one'}".formatted(alice));
+      String id = tag(client.until(":one").getLast(), "msgid");
+      client.send(
+          "AWAY :at lunch", "MARKREAD " + bob.name() + " timestamp=2100-01-01T00:00:00.000Z");
+      client.all();
+      operator.ok("RENAME_ACCOUNT", "{'username':'%s','name':'%s'}".formatted(alice, alicia));
+      operator.ok("RENAME_ACCOUNT", "{'username':'%s','name':'%s'}".formatted(bob.name(), robert));
+      client.until(" NICK " + robert);
+
+      client.send("WHOIS " + alicia, "MARKREAD " + robert);
+      String lines = client.all().toString();
+      assertTrue(lines.contains(" :at lunch"), lines);
+      assertTrue(lines.contains("MARKREAD " + robert + " timestamp="), lines);
+      client.send("@+reply=%s PRIVMSG %s :yes".formatted(id, robert));
+      client.until(":yes");
+      JsonNode history = json.ok("HISTORY", "{'conversation':'@%s'}".formatted(alicia));
+      assertEquals(1, history.at("/messages/1/reply_to").asInt(), history::toString);
+    }
+  }
+
+  @Test
   void whoisMarksAnExternalAccount() throws Exception {
     String external = servers.newUser("eve").name();
     try (RawClient operator = servers.operator(1)) {

@@ -87,8 +87,10 @@ final class EventStream {
       case ServerEvent.Message message -> message(event, message);
       case ServerEvent.Room room ->
           isMissed(room.cursor()) ? missedRoom(event, room) : room(event, room);
-      case ServerEvent.Renamed renamed ->
-          renamed.name().startsWith("@") ? nick(renamed) : roomRenamed(renamed);
+      case ServerEvent.Renamed renamed -> {
+        client.markers().onRenamed(renamed.oldName(), renamed.name());
+        yield renamed.name().startsWith("@") ? nick(renamed) : roomRenamed(renamed);
+      }
       case ServerEvent.Presence presence -> presence(event, presence);
       case ServerEvent.Announcement announcement -> {
         client.sendUnsolicited(
@@ -145,7 +147,7 @@ final class EventStream {
       return NOTHING;
     }
     if (old.equals(client.nick())) {
-      client.setNick(name);
+      client.onRenamed(name);
     }
     return new ServerLine(client.shared().source(old), "NICK", name).encode();
   }

@@ -183,6 +183,13 @@ final class IrcClient {
     nick = name;
   }
 
+  /// Follows the rename of the account. Its profile is stored under the nick, and moves with it.
+  void onRenamed(String name) {
+    shared.profiles().remove(this);
+    nick = name;
+    markRegistered();
+  }
+
   Optional<SignedIn> account() {
     return account;
   }

@@ -125,8 +125,21 @@ final class MessageCommands {
 
   private Optional<Long> seq(String msgid, String conversation) {
     return MessageId.parse(msgid)
-        .filter(id -> id.isIn(conversation, client.nick()))
+        .filter(id -> id.isIn(conversation, client.nick()) || exists(id, conversation))
         .map(MessageId::seq);
+  }
+
+  /// Returns whether the conversation has a message with the id's seq and time. An id from before a
+  /// rename has the checksum of the former name.
+  private boolean exists(MessageId id, String conversation) {
+    try {
+      return new History(reply, conversation)
+          .atOrBefore(id.seq())
+          .filter(message -> message.seq() == id.seq() && message.time() == id.time())
+          .isPresent();
+    } catch (RejectedException | InvalidRequestException _) {
+      return false;
+    }
   }
 
   void tagmsg(ClientLine line) {

@@ -68,6 +68,12 @@ final class ReadMarkers {
     unsent.remove(conversation);
   }
 
+  /// Follows a conversation to its new name.
+  synchronized void onRenamed(String old, String name) {
+    Optional.ofNullable(markers.remove(old)).ifPresent(marker -> markers.put(name, marker));
+    Optional.ofNullable(unsent.remove(old)).ifPresent(range -> unsent.put(name, range));
+  }
+
   /// Records a marker from the cluster. Returns false if it is not newer than the current one.
   boolean learn(String conversation, long seq) {
     return moved(conversation, new Marker(seq, Optional.empty()));
