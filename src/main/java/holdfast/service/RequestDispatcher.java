@@ -142,6 +142,9 @@ final class RequestDispatcher implements ChatService {
     if (request instanceof UserAdmin.CreateAdministrator create) {
       checkNotClusterName(create.username());
     }
+    if (request instanceof UserAdmin.RenameAccount rename) {
+      checkNotClusterName(rename.name());
+    }
     if (request instanceof ImportAdmin.ImportAccount account && !account.existing()) {
       checkNotClusterName(account.username());
     }
@@ -315,7 +318,8 @@ final class RequestDispatcher implements ChatService {
       throws RequestRejectedException {
     switch (write) {
       case ClientRequest.Register register -> checkNewName(connection, register.username());
-      case ClientRequest.CreateRoom _ -> limits.checkNames(connection.allowance());
+      case ClientRequest.CreateRoom _, ClientRequest.RenameRoom _ ->
+          limits.checkNames(connection.allowance());
       case ClientRequest.CreateGroup group -> {
         limits.checkNames(connection.allowance());
         limits.onInvitations(login.account(), group.usernames().size());

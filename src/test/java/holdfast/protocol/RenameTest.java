@@ -93,12 +93,34 @@ final class RenameTest {
   }
 
   @Test
+  void renamingObeysTheServersRulesForNewNames() throws Exception {
+    try (RawClient operator = servers.operator(1)) {
+      String cluster = operator.ok("HELLO", "{}").path("cluster").asString();
+      operator.error(
+          "USERNAME_TAKEN",
+          "RENAME_ACCOUNT",
+          "{'username':'%s','name':'%s'}".formatted(bobUser.name(), cluster));
+    }
+    bob.ok("CREATE_ROOM", room(name, ",'private':true"));
+    ann.ok("CREATE_ROOM", room(old, ""));
+    String code = "ROOM_EXISTS";
+    for (int i = 0; i < 100 && code.equals("ROOM_EXISTS"); i++) {
+      code =
+          ann.ask("RENAME_ROOM", room(old, ",'name':'%s'".formatted(name)))
+              .at("/payload/code")
+              .asString();
+    }
+    assertEquals("RATE_LIMITED", code);
+  }
+
+  @Test
   void aRenamedAccountKeepsItsSessionsItsSignInAndItsConversations() throws Exception {
     String robert = TestServers.freshName("robert");
     String before = "@" + bobUser.name();
     ann.ok("SEND", say(before));
     ann.ok("SET_PREFERENCE", "{'name':'ignore','value':'%s'}".formatted(bobUser.name()));
     ann.ok("SET_PREFERENCE", "{'name':'mute.%s','value':'on'}".formatted(before));
+    bob.ok("SET_PROFILE", "{'name':'Bob B'}");
     try (RawClient operator = servers.operator(1)) {
       operator.ok(
           "RENAME_ACCOUNT", "{'username':'%s','name':'%s'}".formatted(bobUser.name(), robert));
@@ -106,6 +128,8 @@ final class RenameTest {
 
     assertEquals(List.of("ignore", "mute.@" + robert), annsPreferences());
     assertEquals(robert, ann.ok("PREFERENCES", "{}").at("/preferences/ignore").asString());
+    JsonNode profiles = ann.ok("PROFILES", "{'usernames':['%s']}".formatted(bobUser.name()));
+    assertEquals("Bob B", profiles.at("/profiles/0/name").asString());
     assertEquals(2, ann.ok("SEND", say(before)).path("seq").asInt());
     bob.ok("SEND", say("@" + robert));
     try (RawClient again = servers.as(bobUser, ServerRole.BACKUP)) {

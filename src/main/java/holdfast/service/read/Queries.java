@@ -916,10 +916,11 @@ public final class Queries {
   /// shown.
   private static Optional<OkPayload.ProfileInfo> profile(
       ReadView view, Login login, String username, boolean withAvatar) {
-    Optional<AccountKind> kind =
-        view.rows().accountNamed(username).flatMap(found -> found.kind().mark());
+    Optional<Account> account = view.rows().accountNamed(username);
+    Optional<AccountKind> kind = account.flatMap(found -> found.kind().mark());
+    String current = account.map(Account::username).orElse(username);
     Optional<ProfileRow> row =
-        view.lists().profiles(login.account(), List.of(username), withAvatar).stream().findFirst();
+        view.lists().profiles(login.account(), List.of(current), withAvatar).stream().findFirst();
     return Optional.of(
             new OkPayload.ProfileInfo(
                 username,
