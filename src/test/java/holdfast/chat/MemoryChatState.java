@@ -1344,6 +1344,13 @@ public final class MemoryChatState implements ChatState {
     Check.that(version > before, "command version %d after %d", version, before);
     commandVersion = version;
     journal.recordUndo(() -> commandVersion = before);
+    if (before < Command.VERSION_1_5 && version >= Command.VERSION_1_5) {
+      // As the migration to schema version 5 does.
+      rooms.values().stream()
+          .filter(Room::closed)
+          .toList()
+          .forEach(room -> setTopic(room.id(), ""));
+    }
   }
 
   @Override
