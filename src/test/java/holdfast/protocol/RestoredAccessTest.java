@@ -199,6 +199,24 @@ final class RestoredAccessTest {
   }
 
   @Test
+  void renamingIsNoChangeOfAccess() throws Exception {
+    servers.register("bob");
+    try (RawClient anna = owner("anna")) {
+      anna.ok("BAN", "{'room':'#ops','username':'bob'}");
+    }
+    run("user", "admin", "anna");
+    String backup = backUp("monday");
+    run("user", "rename", "anna", "anna.berg");
+    run("room", "rename", "#ops", "#platform");
+
+    String printed = restore(backup);
+
+    for (String heading : List.of("valid again", "role back", "private rooms", "bans that")) {
+      assertEquals("", line(printed, heading));
+    }
+  }
+
+  @Test
   void textThatReturnsIsListed() throws Exception {
     String backup;
     try (RawClient anna = servers.as(servers.register("anna"), 1);

@@ -91,6 +91,11 @@ public record AccessChanges(
     boolean isProhibition() {
       return kind == Kind.BAN;
     }
+
+    /// Returns what stays the same when an account or a room is renamed.
+    Grant withoutName() {
+      return new Grant(kind, key, account, "");
+    }
   }
 
   private record RoomState(String name, boolean isPrivate, boolean isClosed, boolean isOnHold) {}
@@ -208,11 +213,13 @@ public record AccessChanges(
 
   private static List<Grant> regained(Access then, Access later) {
     List<Grant> found = new ArrayList<>();
+    Set<Grant> before = withoutNames(then.grants());
+    Set<Grant> after = withoutNames(later.grants());
     then.grants().stream()
-        .filter(grant -> !grant.isProhibition() && !later.grants().contains(grant))
+        .filter(grant -> !grant.isProhibition() && !after.contains(grant.withoutName()))
         .forEach(found::add);
     later.grants().stream()
-        .filter(grant -> grant.isProhibition() && !then.grants().contains(grant))
+        .filter(grant -> grant.isProhibition() && !before.contains(grant.withoutName()))
         .filter(ban -> then.accounts().containsKey(ban.account()))
         .forEach(found::add);
     if (then.registration().compareTo(later.registration()) < 0) {
@@ -234,6 +241,10 @@ public record AccessChanges(
         .filter(room -> room.isOnHold() && later.time() > then.time())
         .forEach(room -> found.add(new Grant(Kind.HELD_CONTENT, room.name(), 0, room.name())));
     return found;
+  }
+
+  private static Set<Grant> withoutNames(Set<Grant> grants) {
+    return grants.stream().map(Grant::withoutName).collect(Collectors.toSet());
   }
 
   /// Returns how restoring the room as it was `then` shows more than `later` does.
