@@ -13,6 +13,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.AdminAction.Kind;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.Audience;
@@ -549,7 +550,7 @@ public sealed interface Command {
     public WritePolicy policy() {
       return WritePolicy.of(OPERATOR, Kind.DELETE_ACCOUNT, /* isReplayed= */ true)
           .withAccount(account)
-          .withDetail(messages ? "with messages" : "");
+          .withDetail(messages ? AdminAction.WITH_MESSAGES : "");
     }
   }
 

@@ -250,6 +250,40 @@ final class RestoredAccessTest {
   }
 
   @Test
+  void anErasureThatAHoldHasStoppedIsRepeatedUpToTheHold() throws Exception {
+    try (RawClient anna = servers.as(servers.register("anna"), 1);
+        RawClient leaver = servers.as(servers.register("leaver"), 1)) {
+      for (String room : List.of("#held", "#free")) {
+        anna.ok("CREATE_ROOM", "{'room':'%s'}".formatted(room));
+        leaver.ok("JOIN_ROOM", "{'room':'%s'}".formatted(room));
+        leaver.ok("SEND", "{'to':'%s','text':'mine'}".formatted(room));
+      }
+    }
+    String backup = backUp("monday");
+    run("room", "hold", "#held");
+    run("user", "delete", "leaver", "--messages", "--yes");
+
+    for (int round = 0; round < 2; round++) {
+      String printed = restore(backup);
+
+      assertTrue(line(printed, "erased again").endsWith(": leaver"), printed);
+      try (RawClient anna = servers.client(1);
+          RawClient operator = servers.operator(1)) {
+        anna.ok("LOGIN", credentials("anna"));
+        JsonNode held = anna.ok("HISTORY", "{'conversation':'#held'}").at("/messages/0");
+        assertEquals("mine", held.path("text").asString());
+        assertEquals("leaver", held.path("sender").asString());
+        assertTrue(
+            anna.ok("HISTORY", "{'conversation':'#free'}").at("/messages/0/deleted").asBoolean());
+        assertEquals(
+            List.of("delete_account", "hold_room"),
+            operator.ok("ADMIN_ACTIONS", "{'limit':2}").findValuesAsString("action"));
+      }
+    }
+    run("check");
+  }
+
+  @Test
   void secondRestoreKnowsWhatTheFirstReplacedAndStartsALaterTimeline() throws Exception {
     servers.register("early");
     String monday = backUp("monday");

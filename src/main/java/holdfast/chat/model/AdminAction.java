@@ -22,6 +22,9 @@ public record AdminAction(
   /// Every action is kept at least this long.
   public static final long RETENTION_MS = 366 * ChatLimits.DAY_MS;
 
+  /// The `detail` of a DELETE_ACCOUNT that begins an erasure. It is stored, and must not change.
+  public static final String WITH_MESSAGES = "with messages";
+
   /// The kinds of action. Their names are stored in the database, and must not change.
   public enum Kind {
     CREATE_ACCOUNT,

@@ -135,7 +135,9 @@ public record AccessChanges(
             .toList();
     LaterAccounts since =
         LaterAccounts.since(then.details(), newestFirst.stream().map(Access::details).toList());
-    Map<Long, String> erased = since.changedSince(then.details(), LaterAccounts.Row::isErased);
+    Map<Long, String> erased =
+        new HashMap<>(since.changedSince(then.details(), LaterAccounts.Row::isErased));
+    erased.putAll(since.changedSince(then.details(), LaterAccounts.Row::isPartlyErased));
     Map<Long, String> externals =
         since.changedSince(
             then.details(), row -> row.kind() == AccountKind.EXTERNAL && !row.isErased());

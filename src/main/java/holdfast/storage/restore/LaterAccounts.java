@@ -1,6 +1,7 @@
 package holdfast.storage.restore;
 
 import holdfast.chat.model.AccountKind;
+import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.ErasedName;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
@@ -24,19 +25,39 @@ public record LaterAccounts(
     SortedMap<Long, Row> accounts, Map<Long, List<Long>> owners, Map<Long, Long> webhooks) {
   public static final LaterAccounts NONE = new LaterAccounts(new TreeMap<>(), Map.of(), Map.of());
 
+  private static final String LAST_ERASURE =
+      "(SELECT coalesce(max(id), 0) FROM admin_action WHERE admin_action.account = account.id"
+          + " AND admin_action.kind = 'DELETE_ACCOUNT' AND detail GLOB '"
+          + AdminAction.WITH_MESSAGES
+          + "*')";
+
   /// An account.
   ///
   /// @param responsible who is responsible for a bot, or 0
-  public record Row(String username, long created, AccountKind kind, long responsible) {
+  /// @param erasure the id of the last command that began to erase it, or 0. In the result of
+  ///   `since`, only a command after the backup counts
+  public record Row(
+      String username, long created, AccountKind kind, long responsible, long erasure) {
     boolean isErased() {
       return ErasedName.matches(username);
+    }
+
+    /// Returns whether an erasure has begun, and a hold or an interruption has left its name.
+    boolean isPartlyErased() {
+      return erasure > 0 && !isErased();
+    }
+
+    private Row since(Row earlier) {
+      return new Row(username, created, kind, responsible, erasure > earlier.erasure ? erasure : 0);
     }
   }
 
   static LaterAccounts read(Sqlite sqlite) {
     SortedMap<Long, Row> accounts = new TreeMap<>();
     String kind =
-        Schema.isAtLeast(sqlite, Schema.VERSION_1_6) ? "kind, responsible" : "'ORDINARY', 0";
+        Schema.isAtLeast(sqlite, Schema.VERSION_1_6)
+            ? "kind, responsible, " + LAST_ERASURE
+            : "'ORDINARY', 0, 0";
     sqlite
         .prepare("SELECT id, username, created, " + kind + " FROM account")
         .visit(row -> {
@@ -46,7 +67,8 @@ public record LaterAccounts(
                   row.getString(2),
                   row.getLong(3),
                   AccountKind.valueOf(row.getString(4)),
-                  row.getLong(5)));
+                  row.getLong(5),
+                  row.getLong(6)));
           return true;
         });
     // Role 2 is the owner.
@@ -82,7 +104,7 @@ public record LaterAccounts(
         newestFirst.stream()
             .filter(later -> later.continues(backup, id))
             .findFirst()
-            .ifPresent(later -> known.put(id, later.accounts.get(id))));
+            .ifPresent(later -> known.put(id, later.accounts.get(id).since(earlier))));
     return new LaterAccounts(known, newestFirst.getFirst().owners, newestFirst.getFirst().webhooks);
   }
 

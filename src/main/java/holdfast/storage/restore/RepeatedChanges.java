@@ -8,6 +8,7 @@ import holdfast.chat.Command;
 import holdfast.chat.HandOver;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AccountKind;
+import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
@@ -72,11 +73,13 @@ final class RepeatedChanges {
     List<Long> externals = accounts(row -> row.kind() == AccountKind.EXTERNAL);
     List<Long> bots = accounts(row -> row.kind() == AccountKind.BOT);
     List<Long> erased = accounts(LaterAccounts.Row::isErased);
-    if (!externals.isEmpty() || !bots.isEmpty() || !erased.isEmpty() || !holds.isEmpty()) {
+    List<Long> partlyErased = accounts(LaterAccounts.Row::isPartlyErased);
+    if (!Stream.of(externals, bots, erased, partlyErased, holds).allMatch(List::isEmpty)) {
       ChatMachine.upgradeOffline(chat);
     }
     Set<Long> leavers = new TreeSet<>(externals);
     leavers.addAll(erased);
+    leavers.addAll(partlyErased);
     lockouts.forEach(lockout -> leavers.add(lockout.account()));
 
     bots.forEach(bot -> markBot(bot, leavers));
@@ -89,9 +92,18 @@ final class RepeatedChanges {
       ChatMachine.disableOffline(chat, ++id, one.account(), one.time());
     }
     erased.forEach(this::erase);
-    // Holds come last: an erasure that was completed came before the hold of any room that it
-    // changed.
-    holds.forEach(room -> write(new Command.SetHold(time, OPERATOR, room, /* remove= */ false)));
+    // An erasure that was completed came before the hold of any room that it changed. One that was
+    // not must stop at the holds again.
+    for (long room : holds) {
+      if (write(new Command.SetHold(time, OPERATOR, room, /* remove= */ false))) {
+        audit(AdminAction.Kind.HOLD_ROOM, 0, room, "");
+      }
+    }
+    for (long account : partlyErased) {
+      erase(account);
+      // This tells a second restore of the erasure.
+      audit(AdminAction.Kind.DELETE_ACCOUNT, account, 0, AdminAction.WITH_MESSAGES);
+    }
     deleteEvents();
   }
 
@@ -164,6 +176,10 @@ final class RepeatedChanges {
     write(
         new Command.EraseAccount(
             time, OPERATOR, account, authors.roomsWithTexts(account), !hasHeld));
+  }
+
+  private void audit(AdminAction.Kind kind, long account, long room, String detail) {
+    chat.addAdminAction(new AdminAction(++id, time, 0, kind, account, room, detail));
   }
 
   /// Returns whether the rules have accepted the write.
