@@ -295,6 +295,10 @@ final class ImportRules {
       state.removeImportItem(command.item());
       if (conversation.isRoom()) {
         members.close(change, conversation.roomId(), 0, List.of());
+        if (state.commandVersion() >= Command.VERSION_1_6) {
+          // Nobody could write to the room, and the next import may make it public.
+          state.setLastOwners(conversation.roomId(), 0, List.of());
+        }
       }
       return change.done();
     }

@@ -41,6 +41,8 @@ public interface NameState {
   void renameRoom(long id, int part, long room, String newName);
 
   /// Records that the command `id` has closed a room, and who owned it last.
+  ///
+  /// @param id 0 for a room that was never in use, which reserves no name
   void setLastOwners(long room, long id, List<Long> owners);
 
   /// Returns the last owners of the room that was closed last with this name or alias, if that room

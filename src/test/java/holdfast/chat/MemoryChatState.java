@@ -432,7 +432,7 @@ public final class MemoryChatState implements ChatState {
 
   @Override
   public void setLastOwners(long room, long id, List<Long> owners) {
-    insert(closings, room, new Closing(id, List.copyOf(owners)));
+    put(closings, room, new Closing(id, List.copyOf(owners)));
   }
 
   @Override
@@ -442,6 +442,7 @@ public final class MemoryChatState implements ChatState {
             room.closed()
                 && (room.name().equals(name)
                     || formerNames.containsKey(new FormerName(0, room.id(), name))))
+        .filter(room -> closing(room.id()).id() > 0)
         .max(
             Comparator.comparingLong((Room room) -> closing(room.id()).id())
                 .thenComparingLong(Room::id))

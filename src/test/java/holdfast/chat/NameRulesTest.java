@@ -127,6 +127,18 @@ final class NameRulesTest {
     done(chat.createPrivate(bob, "#hr"));
   }
 
+  @Test
+  void aPrivateRoomOfAnAbandonedImportCanBeImportedAsPublic() {
+    for (boolean isPrivate : List.of(true, false)) {
+      done(
+          chat.apply(
+              new Command.ImportRoom(
+                  chat.now(), chat.own(0), 2, 2, "#hr", "", isPrivate, RoomOptions.DEFAULT)));
+      assertEquals(isPrivate, chat.state.roomNamed("#hr").orElseThrow().isPrivate());
+      done(chat.apply(new Command.EndImport(chat.now(), chat.own(0), 2, List.of(), true)));
+    }
+  }
+
   /// Creates, renames and deletes rooms at random. A name leads to the same room for as long as
   /// that is open. After a private one, it passes only to a private room of the same owner.
   @Test

@@ -75,7 +75,7 @@ public final class FormerNameRows {
     return main.query(
             "SELECT private, last_owners "
                 + CLOSED_ROOMS
-                + "ORDER BY closing DESC, id DESC LIMIT 1")
+                + "AND closing > 0 ORDER BY closing DESC, id DESC LIMIT 1")
         .set(1, name)
         .first(row ->
             row.getBoolean(1)
