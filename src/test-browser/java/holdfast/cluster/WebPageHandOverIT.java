@@ -39,6 +39,8 @@ final class WebPageHandOverIT {
       anna.textbox("Name of the new account").fill("robot");
       page.getByLabel("For a bot").check();
       anna.button("Create").tap();
+      link(page, "Bot of anna").waitFor();
+      assertThat(page.getByLabel("For a bot")).not().isChecked();
       link(page, "Bot of anna").tap();
       assertThat(page.locator(".who .kind")).hasText("bot");
       anna.textbox("Name of the responsible person").fill("bob");
@@ -50,6 +52,10 @@ final class WebPageHandOverIT {
       page.getByText("ci[bot] in #alerts stops for good").waitFor();
       page.getByText("1 private room").waitFor();
       anna.textbox("Name of the successor").fill("anna");
+      anna.button("Disable the account").tap();
+      anna.button("Disable the account").tap();
+      page.getByText("Choose the successor first").waitFor();
+      anna.button("Cancel").tap();
       anna.textbox("Name of the successor").press("Enter");
       page.getByText("ci[bot] in #alerts goes to anna").waitFor();
       anna.button("Disable the account").tap();

@@ -1,6 +1,6 @@
 // Administration: disabling an account, after showing who gets its rooms, webhooks and bots.
 
-import { html, useEffect, useState } from '/lib/preact.js';
+import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
 import { errorMessage } from '../client.js';
 import { toast } from '../layers.js';
@@ -43,7 +43,13 @@ export function Access({ account, onChanged }) {
   };
   useEffect(() => void choose(), [username]);
   const successor = preview?.successor;
+  const section = useRef(/** @type {HTMLElement | null} */ (null));
   const disable = async () => {
+    // Going on without the successor whose name is still in the field would stop the webhooks for good.
+    if (section.current?.querySelector('input')?.value.trim()) {
+      toast('Choose the successor first, or clear the name.');
+      return;
+    }
     if (!(await change('DISABLE_ACCOUNT', { username, successor }))) return;
     onChanged();
     // The parent replaces this component only if the account was enabled.
@@ -57,7 +63,7 @@ export function Access({ account, onChanged }) {
     : `${username} is signed out, and cannot sign in until the account is enabled. Messages stay.` +
       (stopped > 0 ? ` This stops ${count(stopped, 'webhook')} for good.` : '');
   return html`
-    <section>
+    <section ref=${section}>
       <h3>Access</h3>
       ${!disabled && preview?.items[0] && html`<p class="hint">If you disable the account:</p>`}
       ${preview && html`<${HandOver} username=${username} preview=${preview} choose=${choose} />`}

@@ -90,6 +90,7 @@ function NewAccount({ onCreated }) {
     const account = { username, password: oneTimePassword(), bot: isBot || undefined };
     if (!(await change('CREATE_ACCOUNT', account))) return;
     form.reset();
+    setBot(false);
     setCreated(account);
     onCreated();
   });
