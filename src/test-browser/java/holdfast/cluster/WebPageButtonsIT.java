@@ -347,6 +347,14 @@ final class WebPageButtonsIT {
       assertThat(bob.page().locator(".head h1")).hasText(title.isEmpty() ? "#town" : title);
       assertThat(alice.page().locator(".head h1")).hasText(title.isEmpty() ? "#town" : title);
     }
+    // WebPageRenameIT has a rename that succeeds, which changes the labels of other buttons.
+    alice.textbox("Room name").fill("general");
+    click("Rename");
+    alice.page().getByText("#general already exists").waitFor();
+    alice.textbox("Name to add").fill("bob");
+    click("Add member");
+    alice.page().getByText("bob is a member.").waitFor();
+    List.of("Reserve @all", "Reserve @all").forEach(this::flip);
     for (String option : List.of("Read-only", "Archived")) {
       flip(option);
       assertThat(bob.textbox("Message")).hasCount(0);

@@ -10,6 +10,7 @@ import com.microsoft.playwright.TimeoutError;
 import holdfast.api.ServerEvent;
 import holdfast.chat.ChatEvent;
 import holdfast.protocol.AgedCluster;
+import holdfast.protocol.Crowds;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
 import holdfast.util.RecordShape;
@@ -187,6 +188,17 @@ final class WebPageReloadIT {
     ann.ok("DELETE_ROOM", "{'room':'#mine'}");
     compare("roles and departures");
     assertThat(open.getByLabel("People").locator(".group-names")).hasText("bob");
+
+    Crowds.addTo(operator, "#town", 21); // Too many for an event about each.
+    bob.ok("SET_ROOM", "{%s,'reserve_all':true}".formatted(TOWN));
+    bob.ok("SET_ROOM", "{%s,'reserve_all':false}".formatted(TOWN));
+    bob.ok("RENAME_ROOM", "{%s,'name':'#city'}".formatted(TOWN));
+    operator.ok("RENAME_ACCOUNT", "{'username':'bob','name':'zeb'}");
+    open.waitForURL(url -> url.endsWith("#/city/about"));
+    compare("added members and new names");
+    bob.ok("RENAME_ROOM", "{'room':'#city','name':'#town'}");
+    operator.ok("RENAME_ACCOUNT", "{'username':'zeb','name':'bob'}");
+    open.waitForURL(url -> url.endsWith("#/town/about"));
 
     bob.ok("INVITE", "{'room':'#club','username':'ann'}");
     ann.ok("JOIN_ROOM", "{'room':'#club'}");

@@ -74,13 +74,16 @@ function withUsername(state, from, to) {
     quoted: open.quoted.map(inMessage),
     pins: open.pins?.map(inMessage) ?? open.pins,
     thread: open.thread && { ...open.thread, messages: open.thread.messages.map(inMessage) },
-    members: open.members?.map(member => ({ ...member, username: moved(member.username) })) ?? open.members,
+    members:
+      open.members
+        ?.map(member => ({ ...member, username: moved(member.username) }))
+        .sort((a, b) => (a.username < b.username ? -1 : 1)) ?? open.members,
     invited: open.invited.map(moved),
   });
   /** @type {(conversation: Conversation) => Conversation} */
   const inList = each => ({
     ...each,
-    members: each.members.map(moved),
+    members: each.members.map(moved).sort(),
     last: each.last && { ...each.last, sender: moved(each.last.sender) },
   });
   const { ignore } = state.preferences;
