@@ -89,6 +89,18 @@ public final class PageStamp {
         && (stamped == number || stamped == UNNUMBERED || number == UNNUMBERED);
   }
 
+  /// Returns whether `page` would match its stamp if one of its bits were flipped.
+  static boolean isOneBitOff(ByteBuffer page) {
+    boolean isFound = false;
+    for (int bit = 0; bit < BALANCE_AT * Byte.SIZE && !isFound; bit++) {
+      int at = bit / Byte.SIZE;
+      byte stored = page.get(at);
+      isFound = matches(page.put(at, (byte) (stored ^ (1 << (bit % Byte.SIZE)))), UNNUMBERED);
+      page.put(at, stored);
+    }
+    return isFound;
+  }
+
   static boolean isNumbered(ByteBuffer page) {
     return page.getInt(NUMBER_AT) != UNNUMBERED;
   }

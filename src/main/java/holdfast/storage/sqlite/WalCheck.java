@@ -103,10 +103,13 @@ public final class WalCheck {
   private Result compare(boolean goesBack, long statePage) throws IOException {
     List<Frame> all = frames.all();
     boolean isAhead = goesBack;
+    boolean hasMatch = false;
     int lastCopied = all.size();
     for (int i = frames.recovered(); i < all.size(); i++) {
       Frame frame = all.get(i);
       long differing = differingBytes(frame);
+      hasMatch =
+          hasMatch || differing == 0 || (frame.isFlipped() && matchesUnderOtherNumber(frame));
       // Any other invalid frame proves nothing: a power cut can leave an earlier page in it.
       if (differing == 0 && (frame.isValid() || frame.isFlipped())) {
         lastCopied = i;
@@ -135,12 +138,33 @@ public final class WalCheck {
                     .filter(
                         frame -> frame.isValid() && frame.offset() <= reached.getLast().offset())
                     .toList());
+    // An interrupted checkpoint has copied only some. After a flipped bit, which a crash alone does
+    // not cause, any match is therefore taken for a copy.
+    isAhead |= hasMatch && breaksAtFlippedBit();
     boolean isWhole =
         reached.stream().anyMatch(frame -> frame.page() == statePage) && areCopied(latest(reached));
     if (!isAhead || (isWhole && frames.recovered() == 0)) {
       return frames.isBroken() ? Result.TORN : Result.INTACT;
     }
     return isWhole ? Result.SUPERSEDED : Result.MIXED;
+  }
+
+  /// Returns whether the database has the frame's content at a page number that is one bit off.
+  private boolean matchesUnderOtherNumber(Frame frame) throws IOException {
+    for (int bit = 0; bit < Integer.SIZE; bit++) {
+      long page = frame.page() ^ (1L << bit);
+      if (differingBytes(new Frame(page, frame.offset(), frame.isCommit(), false, true)) == 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean breaksAtFlippedBit() throws IOException {
+    Frame first = frames.all().stream().filter(frame -> !frame.isValid()).findFirst().orElse(null);
+    return first != null
+        && (first.isFlipped()
+            || PageStamp.isOneBitOff(WalFrames.read(wal, first.offset(), PAGE_BYTES)));
   }
 
   /// Returns whether the frame's stamp was made for the content that the database has.
