@@ -26,7 +26,7 @@ import picocli.CommandLine.ParameterException;
 /// Walks every subcommand: an argument that it does not know must stop it before it runs.
 final class UnknownArgumentsTest {
   /// The commands that take any number of words.
-  private static final Set<String> OPEN_ENDED = Set.of("user announce", "restore");
+  private static final Set<String> OPEN_ENDED = Set.of("user announce", "room add", "restore");
 
   private static final int RAN = 99;
 
