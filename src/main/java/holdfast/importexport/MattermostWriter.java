@@ -415,7 +415,9 @@ public final class MattermostWriter {
     }
     addReactions(message, time, post);
     for (Attachment file : message.files()) {
-      copy(file, post);
+      if (!file.removed()) {
+        copy(file, post);
+      }
     }
     return post;
   }

@@ -29,6 +29,7 @@ final class PartialExportTest {
           "bob-direct",
           "anna-gone",
           "gone-file",
+          "removed-file",
           "reactor",
           "bystander");
 
@@ -60,12 +61,20 @@ final class PartialExportTest {
       b.ok("SEND", "{'to':'@%s','text':'bob-direct'}".formatted(anna));
       sendFile(a, "#gone", "anna-gone", "gone-file");
       a.ok("DELETE_ROOM", "{'room':'#gone'}");
+      sendFile(a, "#other", "see the file", "removed-file");
     }
+    try (RawClient operator = servers.operator(1)) {
+      operator.ok("REMOVE_FILES", "{'files':['%s']}".formatted(fileId("removed-file")));
+    }
+  }
+
+  private static String fileId(String content) {
+    return "%032x".formatted(content.hashCode());
   }
 
   private static void sendFile(RawClient client, String room, String text, String content)
       throws IOException {
-    String id = "%032x".formatted(content.hashCode());
+    String id = fileId(content);
     String data = Base64.getEncoder().encodeToString(content.getBytes(StandardCharsets.UTF_8));
     client.ok(
         "UPLOAD", "{'file':'%s','size':%d,'data':'%s'}".formatted(id, content.length(), data));
@@ -99,10 +108,11 @@ final class PartialExportTest {
   }
 
   @Test
-  void deletedRoomIsInNoExport() throws IOException {
-    assertEquals(allBut("anna-gone", "gone-file"), exported("export"));
+  void deletedRoomAndRemovedFileAreInNoExport() throws IOException {
+    assertEquals(allBut("anna-gone", "gone-file", "removed-file"), exported("export"));
     assertEquals(
-        allBut("anna-gone", "gone-file", "bystander"), exported("user export " + anna + " --file"));
+        allBut("anna-gone", "gone-file", "removed-file", "bystander"),
+        exported("user export " + anna + " --file"));
     Path target = tempDir.resolve("gone");
     Facts.assertMentions(
         ImportTest.run(1, tempDir, "export", "--room=gone", target.toString()), "#gone");
