@@ -164,8 +164,8 @@ final class AdministratorRules {
         : write.policy().audit().isPresent();
   }
 
-  /// Returns the first room that the command has closed, from command version 6 on. Only the
-  /// deletion of an account can close several, and `AdminReads` lists those from its events.
+  /// Returns the first room that the command has closed, from command version 6 on. Deleting an
+  /// account or making it external can close several, and `AdminReads` lists those from the events.
   private Optional<Long> closedRoom(ChatChange change) {
     for (ChatEvent event : change.events()) {
       if (event instanceof ChatEvent.RoomChanged changed

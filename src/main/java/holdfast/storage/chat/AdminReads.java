@@ -97,9 +97,8 @@ public final class AdminReads {
   /// entries come from its room events. They stay on the action's page, even beyond the limit.
   private List<AdminAction> consequences(AdminAction action) {
     return switch (action.kind()) {
-      case DISABLE_ACCOUNT, MAKE_EXTERNAL ->
-          fromRoomEvents(action, "ROLE", AdminAction.Kind.PROMOTE_OWNER);
-      case DELETE_ACCOUNT ->
+      case DISABLE_ACCOUNT -> fromRoomEvents(action, "ROLE", AdminAction.Kind.PROMOTE_OWNER);
+      case DELETE_ACCOUNT, MAKE_EXTERNAL ->
           Stream.concat(
                   fromRoomEvents(action, "ROLE", AdminAction.Kind.PROMOTE_OWNER).stream(),
                   fromRoomEvents(action, "CLOSED", AdminAction.Kind.DELETE_ROOM).stream())
