@@ -246,7 +246,7 @@ record Commands(
           new Group("conversations", "conversations query room next last read"),
           new Group(
               "rooms",
-              "rooms create join leave delete-room topic rename private members invite code codes accept kick ban unban bans role pin unpin pins"),
+              "rooms create join leave delete-room topic rename private members invite add code codes accept kick ban unban bans role pin unpin pins"),
           new Group("people", "users whois block unblock ignore unignore"),
           new Group("notifications", "mute dnd highlight unhighlight"),
           new Group("cluster", "status server switch"),
