@@ -227,6 +227,8 @@ public final class FakeCluster implements AutoCloseable {
       }
       case ClientRequest.History history -> peer.ok(request, history(history));
       case ClientRequest.Conversations _ -> peer.ok(request, conversations());
+      case ClientRequest.Users users when isOtherName(users.pattern(), "bob") ->
+          peer.ok(request, new OkPayload.Users(List.of(), false));
       case ClientRequest.Users _ ->
           peer.ok(
               request,
@@ -279,5 +281,10 @@ public final class FakeCluster implements AutoCloseable {
   @Override
   public void close() {
     servers.forEach(FakeServer::close);
+  }
+
+  /// Returns whether `pattern` is exactly a name other than `name`. A match would make it an alias.
+  public static boolean isOtherName(String pattern, String name) {
+    return !pattern.contains("*") && !pattern.replace("#", "").equals(name);
   }
 }

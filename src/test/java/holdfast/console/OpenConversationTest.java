@@ -324,6 +324,10 @@ final class OpenConversationTest {
       case ClientRequest.CreateRoom create when create.room().equals("#own") ->
           peer.respond(create);
       case ClientRequest _ when isRejecting -> peer.fail(request, ErrorCode.FORBIDDEN);
+      case ClientRequest.Rooms rooms when FakeCluster.isOtherName(rooms.pattern(), "new") ->
+          peer.ok(request, new OkPayload.Rooms(List.of(), false));
+      case ClientRequest.Users users when FakeCluster.isOtherName(users.pattern(), "dan") ->
+          peer.ok(request, new OkPayload.Users(List.of(), false));
       case ClientRequest.Rooms _ -> peer.ok(request, new OkPayload.Rooms(List.of(room), false));
       case ClientRequest.Users _ -> peer.ok(request, new OkPayload.Users(List.of(dan), false));
       case ClientRequest.Invitation _ ->
