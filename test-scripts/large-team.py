@@ -12,20 +12,16 @@ over 100 ms. Needs chromium and a quiet machine, and takes about four minutes.
 import argparse
 import json
 import math
-import os
-import select
 import statistics
-import subprocess
 import sys
 import tempfile
-import termios
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
 from pathlib import Path
 
 from devtools import Chromium, Tab
-from local_cluster import TIMEOUT_SECONDS, Cluster, Connection, open_lines
+from local_cluster import TIMEOUT_SECONDS, Cluster, Connection, Console, open_lines
 
 RATIO_MAX = 1.5
 COST_MS_MAX = 100
@@ -134,7 +130,9 @@ class Table:
 
 def has(selector, text=""):
     """Returns a script that checks for an element with this text."""
-    return f"document.querySelector({json.dumps(selector)})?.textContent.includes({json.dumps(text)})"
+    return (
+        f"document.querySelector({json.dumps(selector)})?.textContent.includes({json.dumps(text)})"
+    )
 
 
 class WebClient:
@@ -219,7 +217,9 @@ class WebClient:
         reaction = {"conversation": "#big", "seq": self.last_seq, "emoji": "🎉"}
         is_removal = n % 2 == 1
         outcome = ("!" if is_removal else "") + has(".reaction")
-        return self._cost(lambda: self.bob.ask("REACT", {**reaction, "remove": is_removal}), outcome)
+        return self._cost(
+            lambda: self.bob.ask("REACT", {**reaction, "remove": is_removal}), outcome
+        )
 
     def reactions_beside_panel(self, n):
         self.message_here(f"to react to {n}")
@@ -284,43 +284,6 @@ def measure_web_client(table, teams):
             table.measure(name, clients, sample, has_target=True)
 
 
-class Console:
-    """Ann's `chat` at a terminal. It is ready once it has welcomed her."""
-
-    def __init__(self, team, *options):
-        self.screen, self.terminal = os.openpty()
-        termios.tcsetwinsize(self.terminal, (40, 120))
-        state = str(team.cluster.directory / "state")
-        self.process = subprocess.Popen(
-            team.cluster.command("chat", "--user", "ann", *options),
-            stdin=self.terminal,
-            stdout=self.terminal,
-            stderr=self.terminal,
-            env={**os.environ, "TERM": "xterm-256color", "XDG_STATE_HOME": state},
-            start_new_session=True,
-        )
-        self.await_text("Welcome, ann")
-
-    def type(self, keys):
-        os.write(self.screen, keys.encode())
-
-    def await_text(self, text):
-        output = b""
-        while text.encode() not in output:
-            if not select.select([self.screen], [], [], TIMEOUT_SECONDS)[0]:
-                self.process.kill()
-                sys.exit(f"the console did not show {text}: {output}")
-            output += os.read(self.screen, 65_536)
-
-    def close(self):
-        self.type("/quit\r")
-        while self.process.poll() is None:
-            if select.select([self.screen], [], [], 0.05)[0]:
-                os.read(self.screen, 65_536)
-        os.close(self.screen)
-        os.close(self.terminal)
-
-
 class IrcClient:
     """Ann's IRC connection. It is ready once it has the members of all her rooms."""
 
@@ -350,11 +313,11 @@ def start_ms(open_client):
 def console_start(team, n):
     """The first run saves the session, which the others resume."""
     if n > 0:
-        return start_ms(lambda: Console(team))
+        return start_ms(lambda: Console(team.cluster))
     secret = team.cluster.directory / "password"
     secret.touch(0o600)
     secret.write_text(PASSWORD)
-    return start_ms(lambda: Console(team, "--password-file", str(secret)))
+    return start_ms(lambda: Console(team.cluster, "--password-file", str(secret)))
 
 
 def measure_messages(table, teams, open_client, opening, line):
@@ -390,7 +353,7 @@ def measure_messages(table, teams, open_client, opening, line):
 def measure_terminal_clients(table, teams):
     table.heading("console, ms")
     table.measure("the start", teams, console_start, SLOW_SAMPLES)
-    measure_messages(table, teams, Console, "/room #big\r", "{}\r")
+    measure_messages(table, teams, lambda team: Console(team.cluster), "/room #big\r", "{}\r")
     table.heading("IRC, ms")
     table.measure(
         "a sign-in, until all rooms are joined",
@@ -483,7 +446,10 @@ def addition_times(team):
         longest = elapsed_ms(send)
         while not addition.done():
             longest = max(longest, elapsed_ms(send))
-        if ann.ask("ROOMS", {"pattern": "#everyone"})["rooms"][0]["members"] != len(team.members) + 2:
+        if (
+            ann.ask("ROOMS", {"pattern": "#everyone"})["rooms"][0]["members"]
+            != len(team.members) + 2
+        ):
             sys.exit("not everyone was added")
         ann.ask("DELETE_ROOM", {"room": "#everyone"})
     team.cluster.run("user", "admin", "ann", "--remove")
@@ -503,7 +469,9 @@ def command_times(team, words):
         command = executor.submit(elapsed_ms, lambda: team.cluster.run(*words))
         longest = 0
         while not command.done():
-            longest = max(longest, elapsed_ms(lambda: bob.ask("SEND", {"to": "@bob", "text": "hi"})))
+            longest = max(
+                longest, elapsed_ms(lambda: bob.ask("SEND", {"to": "@bob", "text": "hi"}))
+            )
             time.sleep(0.02)
         return command.result(), longest
 
@@ -522,7 +490,6 @@ def measure_commands(table, teams):
         table.row("  the longest SEND meanwhile", *longest)
 
 
-# In this order, because the commands delete the data.
 def import_veteran(team):
     """Imports the account `veteran`, with as many messages of its own as the large room has."""
     export = team.cluster.directory / "veteran.jsonl"
@@ -533,9 +500,14 @@ def import_veteran(team):
         ("team", {"name": "v", "display_name": "V", "type": "O", "allow_open_invite": True}),
         ("channel", {"team": "v", "name": "diary", "display_name": "diary", "type": "O"}),
         ("user", {"username": "veteran", "teams": [{"name": "v", "channels": channels}]}),
-        *(("post", {**post, "create_at": 1_700_000_000_000 + 1000 * n}) for n in range(team.messages)),
+        *(
+            ("post", {**post, "create_at": 1_700_000_000_000 + 1000 * n})
+            for n in range(team.messages)
+        ),
     ]
-    export.write_text("".join(json.dumps({"type": kind, kind: value}) + "\n" for kind, value in lines))
+    export.write_text(
+        "".join(json.dumps({"type": kind, kind: value}) + "\n" for kind, value in lines)
+    )
     options = ["--owner", "ann", "--yes", "--allow-open-registration"]
     team.cluster.run("import", str(export), "--folder", f"{export}.work", *options)
     team.cluster.await_search_index()
@@ -569,7 +541,13 @@ def measure_renames(table, teams):
         team.cluster.run("user", "owner", "#big", "ann")
     table.heading("renaming, ms of one run")
     for name, *rename in (
-        ("an account with as many messages as #big", "RENAME_ACCOUNT", "username", "veteran", "elder"),
+        (
+            "an account with as many messages as #big",
+            "RENAME_ACCOUNT",
+            "username",
+            "veteran",
+            "elder",
+        ),
         ("#big", "RENAME_ROOM", "room", "#big", "#huge"),
     ):
         times, longest = zip(*(rename_times(team, *rename) for team in teams), strict=True)
@@ -577,13 +555,14 @@ def measure_renames(table, teams):
         table.row("  the longest SEND meanwhile", *longest, limit=COST_MS_MAX)
 
 
+# In this order, because the commands delete the data.
 PARTS = {
     "web": measure_web_client,
     "terminal": measure_terminal_clients,
     "requests": measure_requests,
     "addition": measure_addition,
-    "commands": measure_commands,
     "renaming": measure_renames,
+    "commands": measure_commands,
 }
 
 
@@ -594,7 +573,10 @@ def main():
     parser.add_argument("--only", choices=PARTS, help="run one part")
     only = parser.parse_args().only
     with tempfile.TemporaryDirectory(prefix="holdfast-team-") as directory, ExitStack() as stack:
-        teams = [Team(Path(directory, "usual"), 1, 28491), Team(Path(directory, "large"), 10, 28495)]
+        teams = [
+            Team(Path(directory, "usual"), 1, 28491),
+            Team(Path(directory, "large"), 10, 28495),
+        ]
         for team in teams:
             stack.callback(team.cluster.run, "down")
             team.cluster.run("up", "--wait", str(TIMEOUT_SECONDS))

@@ -2,11 +2,13 @@
 
 import json
 import os
+import select
 import socket
 import sqlite3
 import statistics
 import subprocess
 import sys
+import termios
 import time
 import uuid
 from contextlib import closing
@@ -21,7 +23,8 @@ SENDS_PER_SECOND = 100
 class Cluster:
     """Servers with their data in a directory. `port` is the client port of the first."""
 
-    def __init__(self, directory, servers, port, settings):
+    def __init__(self, directory, servers, port, settings, program=PROGRAM):
+        self.program = program
         self.directory = directory
         self.port = port
         self.ids = range(1, servers + 1)
@@ -30,7 +33,7 @@ class Cluster:
         self.config.write_text("\n".join([*lines, "http.address=off", *settings, ""]))
 
     def command(self, *words):
-        return [PROGRAM, *words, "--config", str(self.config)]
+        return [self.program, *words, "--config", str(self.config)]
 
     def run(self, *words):
         done = subprocess.run(
@@ -86,6 +89,43 @@ class Connection:
 
     def close(self):
         self.lines.close()
+
+
+class Console:
+    """Ann's `chat` at a terminal. It is ready once it has welcomed her."""
+
+    def __init__(self, cluster, *options):
+        self.screen, self.terminal = os.openpty()
+        termios.tcsetwinsize(self.terminal, (40, 120))
+        state = str(cluster.directory / "state")
+        self.process = subprocess.Popen(
+            cluster.command("chat", "--user", "ann", *options),
+            stdin=self.terminal,
+            stdout=self.terminal,
+            stderr=self.terminal,
+            env={**os.environ, "TERM": "xterm-256color", "XDG_STATE_HOME": state},
+            start_new_session=True,
+        )
+        self.await_text("Welcome, ann")
+
+    def type(self, keys):
+        os.write(self.screen, keys.encode())
+
+    def await_text(self, text):
+        output = b""
+        while text.encode() not in output:
+            if not select.select([self.screen], [], [], TIMEOUT_SECONDS)[0]:
+                self.process.kill()
+                sys.exit(f"the console did not show {text}: {output}")
+            output += os.read(self.screen, 65_536)
+
+    def close(self):
+        self.type("/quit\r")
+        while self.process.poll() is None:
+            if select.select([self.screen], [], [], 0.05)[0]:
+                os.read(self.screen, 65_536)
+        os.close(self.screen)
+        os.close(self.terminal)
 
 
 class Writer(Connection):

@@ -218,6 +218,9 @@ public final class HoldfastCommand implements Runnable {
 
   private static List<Class<?>> subcommands(String... arguments) {
     String first = arguments.length == 0 ? "" : arguments[0];
+    if (first.equals("--version") && arguments.length == 1) {
+      return List.of();
+    }
     for (Class<?> subcommand : SUBCOMMANDS) {
       boolean needsOthers = subcommand == CommandLine.HelpCommand.class;
       if (first.equals(subcommand.getAnnotation(Command.class).name()) && !needsOthers) {

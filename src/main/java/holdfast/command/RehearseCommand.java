@@ -35,6 +35,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -60,6 +61,11 @@ final class RehearseCommand implements Callable<Integer> {
   private static final String PASSWORD = "rehearsal only";
   private static final List<String> ANY_HTTP_PORTS =
       List.of("http.address=127.0.0.1:0", "web.address=127.0.0.1:0");
+
+  /// These only read, because environment variables could point them to another cluster.
+  private static final List<String> SHORT_COMMANDS =
+      List.of("status", "health 1", "user list", "room list", "retention");
+
   private static final Duration CONSOLE_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration REHEARSAL_TIMEOUT = Duration.ofMinutes(3).plus(CONSOLE_TIMEOUT);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
@@ -193,12 +199,26 @@ final class RehearseCommand implements Callable<Integer> {
       }
       ConsoleRehearsal.run(settings(cluster), NAME, PASSWORD, ROOM, CONSOLE_TIMEOUT)
           .ifPresent(failure -> log.warn("the console will start more slowly", failure));
+      runShortCommands(cluster);
       restart(cluster, awaitAllUp(cluster), Server::stop, writer);
       // To its peers and clients, a server that closes without stopping has crashed.
       restart(cluster, awaitAllUp(cluster), Server::close, writer);
       String connected = writer.server().map(ServerAddress::serverId).orElse("1");
       restart(cluster, new ServerId(Integer.parseInt(connected)), Server::close, writer);
     }
+  }
+
+  /// Runs the commands that operators wait for. Only the classes that they load matter.
+  private static void runShortCommands(LocalCluster cluster) {
+    for (String command : SHORT_COMMANDS) {
+      String[] arguments =
+          Stream.concat(
+                  Stream.of(command.split(" ", -1)),
+                  Stream.of("--config", cluster.config().file().toString()))
+              .toArray(String[]::new);
+      HoldfastCommand.commandLine(arguments).execute(arguments);
+    }
+    HoldfastCommand.commandLine().execute("--help");
   }
 
   private void restart(LocalCluster cluster, ServerId id, Consumer<Server> exit, ChatClient writer)
