@@ -114,6 +114,21 @@ final class RenameTest {
   }
 
   @Test
+  void failedLoginsStillCountAfterARename() throws Exception {
+    String robert = TestServers.freshName("robert");
+    try (RawClient guesser = servers.client(1);
+        RawClient operator = servers.operator(1)) {
+      String guess = "{'username':'%s','password':'wrong password'}";
+      for (int i = 0; i < 5; i++) {
+        guesser.error("BAD_CREDENTIALS", "LOGIN", guess.formatted(bobUser.name()));
+      }
+      operator.ok(
+          "RENAME_ACCOUNT", "{'username':'%s','name':'%s'}".formatted(bobUser.name(), robert));
+      guesser.error("RATE_LIMITED", "LOGIN", guess.formatted(robert));
+    }
+  }
+
+  @Test
   void aRenamedAccountKeepsItsSessionsItsSignInAndItsConversations() throws Exception {
     String robert = TestServers.freshName("robert");
     String before = "@" + bobUser.name();

@@ -369,7 +369,7 @@ public final class LoginHandler {
     }
     // Do not remember a guest's address, because another user may take the same name later.
     if (!account.get().isGuest()) {
-      throttle.addKnownAddress(account.get().username(), origin);
+      throttle.addKnownAddress(LoginThrottle.keyOf(account.get()), origin);
     }
     if (account.get().isDisabled()) {
       throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.DISABLED);

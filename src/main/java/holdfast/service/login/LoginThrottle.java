@@ -2,6 +2,7 @@ package holdfast.service.login;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
+import holdfast.chat.model.Account;
 import holdfast.util.LogThrottle;
 import holdfast.util.MonotonicClock;
 import java.time.Duration;
@@ -77,7 +78,7 @@ final class LoginThrottle {
 
   /// The key of a counter.
   ///
-  /// @param username the account name, or empty for kinds that are not counted by account
+  /// @param username the account's key, or empty for kinds that are not counted by account
   /// @param origin the client's address, or empty for kinds that are not counted by address
   private record Source(Kind kind, String username, String origin) implements Comparable<Source> {
     private static final Comparator<Source> ORDER =
@@ -179,9 +180,26 @@ final class LoginThrottle {
     }
   }
 
+  /// Returns what an account is counted under. It is no valid name, and a rename does not change
+  /// it.
+  static String keyOf(Account account) {
+    return "#" + account.id();
+  }
+
+  /// Begins a password attempt for an account.
+  Attempt begin(Account account, String origin)
+      throws RequestRejectedException, InterruptedException {
+    // Releases before 1.6 stored the known addresses by name.
+    if (known.contains(account.username(), origin)) {
+      known.add(keyOf(account), origin);
+    }
+    return begin(keyOf(account), origin);
+  }
+
   /// Begins a password attempt. Blocks the calling virtual thread while too many other attempts are
   /// in flight.
   ///
+  /// @param username the result of [#keyOf], or a key for a name without an account
   /// @throws RequestRejectedException RATE_LIMITED after too many wrong passwords
   Attempt begin(String username, String origin)
       throws RequestRejectedException, InterruptedException {

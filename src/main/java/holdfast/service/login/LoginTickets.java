@@ -107,7 +107,7 @@ public final class LoginTickets {
         consistency
             .confirmed(() -> reads.account(valid.account()), Optional::isEmpty)
             .orElseThrow(LoginHandler::badCredentials);
-    try (LoginThrottle.Attempt attempt = throttle.begin(account.username(), origin)) {
+    try (LoginThrottle.Attempt attempt = throttle.begin(account, origin)) {
       try {
         use.run(valid);
         attempt.succeeded();

@@ -47,7 +47,7 @@ public final class PasswordVerifier {
   /// @throws RequestRejectedException RATE_LIMITED after too many wrong passwords
   public boolean matches(String password, Account account, String origin)
       throws RequestRejectedException, InterruptedException {
-    try (LoginThrottle.Attempt attempt = throttle.begin(account.username(), origin)) {
+    try (LoginThrottle.Attempt attempt = throttle.begin(account, origin)) {
       boolean matches =
           account.isUnclaimed()
               ? isClaimCode(password, account, origin)
