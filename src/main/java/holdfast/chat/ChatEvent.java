@@ -261,7 +261,11 @@ public sealed interface ChatEvent {
           change == RoomChange.TOPIC
               ? new RoomChangeDetail.NewTopic(current.topic())
               : new RoomChangeDetail.NewTitle(options.title());
-      return new RoomChanged(id, part, room, change, account, by, text, time);
+      return with(text);
+    }
+
+    public RoomChanged with(RoomChangeDetail other) {
+      return new RoomChanged(id, part, room, change, account, by, other, time);
     }
 
     @Override
@@ -318,11 +322,14 @@ public sealed interface ChatEvent {
     PUBLIC,
     CLOSED,
     /// Many accounts were added at once; the event names the last. Requires command version 6, like
-    /// the next two.
+    /// the next four.
     ADDED,
     /// From now on, `@all` notifies the room only if a moderator or an owner writes it.
     ALL_RESERVED,
     ALL_ALLOWED,
+    /// An operator has put the room on hold. Like the next, it names no account.
+    HELD,
+    HOLD_LIFTED,
     /// An invitation was declined, withdrawn or revoked. Requires command version 5.
     UNINVITED;
 

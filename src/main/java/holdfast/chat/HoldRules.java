@@ -1,5 +1,6 @@
 package holdfast.chat;
 
+import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.ImportItem;
 import holdfast.chat.model.Message;
@@ -33,6 +34,8 @@ final class HoldRules {
       return change.doneWithoutEffect();
     }
     state.setOnHold(set.room(), !set.remove());
+    change.emitRoomChange(
+        state, set.room(), set.remove() ? RoomChange.HOLD_LIFTED : RoomChange.HELD, 0, 0);
     return change.done();
   }
 

@@ -140,6 +140,8 @@ public final class ConsoleTexts {
           case "all_reserved" ->
               event.by() + " reserved @all in " + event.room() + " for moderators";
           case "all_allowed" -> event.by() + " let all members use @all in " + event.room();
+          case "held" -> event.room() + " is on hold: nothing in it can be deleted or edited";
+          case "hold_lifted" -> event.room() + " is no longer on hold";
           case "left" ->
               event.username()
                   + " left "

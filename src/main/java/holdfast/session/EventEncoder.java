@@ -160,8 +160,8 @@ public final class EventEncoder {
     return new ServerEvent.Room(
         /* room= */ roomName.apply(changed.room()),
         /* change= */ changed.change().name().toLowerCase(Locale.ROOT),
-        /* username= */ Account.originalName(accountName.apply(changed.account())),
-        /* by= */ Account.originalName(accountName.apply(changed.by())),
+        /* username= */ nameInRoomEvent(changed.account()),
+        /* by= */ nameInRoomEvent(changed.by()),
         /* role= */ detail(changed, NewRole.class).map(NewRole::role).map(RoomRoles::text),
         /* topic= */ detail(changed, NewTopic.class).map(NewTopic::topic),
         /* title= */ detail(changed, NewTitle.class).map(NewTitle::title),
@@ -178,6 +178,11 @@ public final class EventEncoder {
             .filter(_ -> !isErased(changed.by())),
         /* time= */ Optional.of(changed.time()).filter(time -> time > 0),
         /* cursor= */ cursor);
+  }
+
+  /// Returns an empty name for account 0, which stands for an operator.
+  private String nameInRoomEvent(long account) {
+    return account == 0 ? "" : Account.originalName(accountName.apply(account));
   }
 
   private static int added(RoomChangeDetail detail) {

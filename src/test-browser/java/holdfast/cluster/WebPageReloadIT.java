@@ -178,7 +178,10 @@ final class WebPageReloadIT {
     ann.ok(
         "CREATE_GROUP",
         "{'room':'#ann-bob-cat','title':'ann, bob, cat','usernames':['bob','cat']}");
+    operator.ok("SET_HOLD", "{%s}".formatted(TOWN));
     compare("settings and new rooms");
+    assertThat(open.getByText("This room is on hold")).isVisible();
+    operator.ok("SET_HOLD", "{%s,'remove':true}".formatted(TOWN));
 
     bob.ok("SET_ROLE", "{%s,'username':'ann','role':'moderator'}".formatted(TOWN));
     bob.ok("SET_PRIVATE", "{%s,'private':false}".formatted(TOWN));

@@ -170,11 +170,21 @@ record EventLines(
           case "all_allowed" ->
               List.of(
                   new ServerLine(shared.name(), "NOTICE", room, "All members can now use @all"));
+          case "held" ->
+              List.of(
+                  new ServerLine(
+                      shared.name(),
+                      "NOTICE",
+                      room,
+                      "This room is on hold: nothing in it can be deleted or edited"));
+          case "hold_lifted" ->
+              List.of(
+                  new ServerLine(shared.name(), "NOTICE", room, "This room is no longer on hold"));
           default -> List.of();
         };
     Map<String, String> tags =
         new LinkedHashMap<>(event.time().map(EventLines::timeTag).orElse(Map.of()));
-    if (!event.guest() && !event.change().equals("added")) {
+    if (!event.guest() && !event.by().isEmpty() && !event.change().equals("added")) {
       // A JOIN comes from the new member, even if another has added them.
       tags.put("account", event.added() > 0 ? event.username() : event.by());
     }

@@ -70,7 +70,16 @@ final class RoomDetailColumn {
           case ADDED ->
               number(firstWord(text))
                   .map(count -> new NewMembers(count.intValue(), text.endsWith(EXTERNAL)));
-          case CREATED, INVITED, UNINVITED, PRIVATE, PUBLIC, CLOSED, ALL_RESERVED, ALL_ALLOWED ->
+          case CREATED,
+              INVITED,
+              UNINVITED,
+              PRIVATE,
+              PUBLIC,
+              CLOSED,
+              ALL_RESERVED,
+              ALL_ALLOWED,
+              HELD,
+              HOLD_LIFTED ->
               Optional.empty();
         };
     return detail.orElseGet(None::new);

@@ -114,7 +114,7 @@ export function opened(name, visit) {
     // True if the user chose "Mark as unread" since opening this conversation. Reading then does not clear the mark.
     keepsMark: false,
     /** @type {{ topic: string, private: boolean, role: string | null, memberCount: number, external?: boolean,
-     *   instance?: string, reservesAll?: boolean, isAllDenied?: boolean }} */
+     *   instance?: string, reservesAll?: boolean, isAllDenied?: boolean, isOnHold?: boolean }} */
     room: null,
     /** @type {Protocol.MemberInfo[]} All members, once something needs them. */
     members: null,

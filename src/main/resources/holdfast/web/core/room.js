@@ -7,7 +7,7 @@ const MEMBERS_PAGE = 200;
 const REFRESH_DELAY_MS = 100;
 // A member count that may be wrong is loaded again after this delay, so that a wave of joins causes few requests.
 const RECOUNT_DELAY_MS = 2_000;
-const ALL_CHANGES = ['all_reserved', 'all_allowed'];
+const DETAIL_CHANGES = ['all_reserved', 'all_allowed', 'held', 'hold_lifted'];
 const COUNT_STEPS = { joined: 1, left: -1, kicked: -1 };
 
 const FIRST_CHARACTERS = '0123456789abcdefghijklmnopqrstuvwxyz';
@@ -36,7 +36,7 @@ export class Room {
     const { me, open, isReplaying } = this.#store.state;
     if (event.room !== open?.name) return;
     if (event.seq) return this.#timers.once('pins', REFRESH_DELAY_MS, () => this.loadPins());
-    if (event.username === me || ALL_CHANGES.includes(event.change))
+    if (event.username === me || DETAIL_CHANGES.includes(event.change))
       this.#timers.once('room', REFRESH_DELAY_MS, () => this.refresh());
     // The event does not name the new members, and several may follow each other.
     if (event.change === 'added') return this.#timers.once('new members', RECOUNT_DELAY_MS, () => this.refresh());
@@ -88,6 +88,7 @@ export class Room {
         ...(room.external && { external: true }),
         ...(room.reserve_all && { reservesAll: true }),
         ...(room.all_denied && { isAllDenied: true }),
+        ...(room.on_hold && { isOnHold: true }),
       },
     });
     // A group's header names its readers.

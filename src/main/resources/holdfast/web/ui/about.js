@@ -35,7 +35,7 @@ function AboutRoom({ open }) {
   const isGroup = useChat(state => conversationOf(state, name)?.isGroup);
   return html`
     <${Topic} name=${name} room=${room} />
-    <${Retention} key=${name} name=${name} />
+    ${room && html`<${Retention} key=${name} name=${name} isOnHold=${room.isOnHold} />`}
     <${Mute} name=${name} />
     ${room?.role === 'owner' && html`<${Name} name=${name} /><${Title} key=${name} name=${name} /><${Posting} name=${name} /><${Privacy} name=${name} isPrivate=${room.private} />`}
     <${Members} open=${open} />
