@@ -84,7 +84,7 @@ final class WebPageOutcomesIT {
       onlyARealInvitationIsReportedAndCounted();
       aRestoredRoomIsStillReadOnly();
       thePanelNamesTheAgeOrTheHold(servers);
-      aGroupWithAnInvitationIsNotReused();
+      aGroupWithAnInvitationIsNotReused(servers);
       whatAppearsIsInView();
       linksAreCreatedOnceAndOnlyIfTheyWork();
       aFormThatIsSubmittedTwiceActsOnce();
@@ -195,27 +195,32 @@ final class WebPageOutcomesIT {
     page.reload();
     assertThat(page.getByText("deleted after 365 days")).isVisible();
     Commands.ok(servers, "room", "hold", "#town");
-    page.reload();
     assertThat(page.getByText("This room is on hold")).isVisible();
     screenshot("hold");
     Commands.ok(servers, "room", "hold", "#town", "--remove");
     Commands.ok(servers, "retention", "off");
   }
 
-  private void aGroupWithAnInvitationIsNotReused() throws IOException {
+  private void aGroupWithAnInvitationIsNotReused(ServerProcesses servers) throws Exception {
     bob.ok("CREATE_GROUP", "{'room':'#ann-bob-cat','title':'Us','usernames':['ann','cat']}");
     bob.ok("INVITE", "{'room':'#ann-bob-cat','username':'dan'}");
     ann.go("ann-bob-cat");
     text("dan (invited), ann, bob, cat").waitFor();
     screenshot("group-readers");
-    ann.go("");
-    ann.button("Write to somebody").tap();
-    ann.button("Several people").tap();
-    for (String name : List.of("bob", "cat")) {
-      page.locator("dialog .choice", new Page.LocatorOptions().setHasText(name)).tap();
+    // The second round finds the group of the first, although its name is out of date.
+    for (String cat : List.of("cat", "cyd")) {
+      Commands.ok(servers, "user", "rename", "cat", cat);
+      ann.go("");
+      assertThat(page.getByLabel("People").locator(".group-names").first()).containsText(cat);
+      ann.button("Write to somebody").tap();
+      ann.button("Several people").tap();
+      for (String name : List.of("bob", cat)) {
+        page.locator("dialog .choice", new Page.LocatorOptions().setHasText(name)).tap();
+      }
+      ann.button("Write").tap();
+      page.waitForURL(url -> url.endsWith("/ann-bob-cat-2"));
     }
-    ann.button("Write").tap();
-    page.waitForURL(url -> url.endsWith("/ann-bob-cat-2"));
+    Commands.ok(servers, "user", "rename", "cyd", "cat");
 
     bob.ok("LOGIN", TestServers.credentials("dan"));
     bob.ok("JOIN_ROOM", "{'room':'#ann-bob-cat'}");

@@ -119,6 +119,11 @@ async function hasReaders(room, usernames) {
  */
 async function groupWith(others) {
   const all = [client.state.me, ...others].sort();
+  // The name of a group says nothing once it, or one of its members, has been renamed.
+  for (const { name, isGroup, members } of client.state.conversations) {
+    if (isGroup && members.length > 0 && members.every(one => others.includes(one)) && (await hasReaders(name, all)))
+      return name;
+  }
   const title = [...all.map(name => realName(name).split(' ')[0] || name).join(', ')].slice(0, TITLE_MAX).join('');
   for (let number = 1; ; number++) {
     const suffix = number > 1 ? `-${number}` : '';
