@@ -16,6 +16,8 @@ import holdfast.chat.model.Timelines;
 import holdfast.util.Check;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /// The replicated state machine. It applies commands in log order to a [ChatState], each request at
 /// most once, and returns outcomes and events. It has no clock and no random source, and never
@@ -30,6 +32,11 @@ public final class ChatMachine {
           + " check, and if it did not, send it with a new request_id";
 
   private static final String REVOKED = "this session has been signed out; sign in again";
+
+  /// Replaces the message of a duplicate's rejection if that names an erased account.
+  public static final String REJECTED_EARLIER = "this request was rejected when it was first sent";
+
+  private static final Pattern USERNAME = Pattern.compile("[a-z0-9_.-]+");
 
   private final ChatState state;
   private final ChatRules rules;
@@ -301,7 +308,20 @@ public final class ChatMachine {
         outcome.isPresent(),
         "request %d is in the deduplication table, but its outcome is missing from the database",
         id);
-    return outcome.get();
+    return outcome.get() instanceof Outcome.Rejected rejected && hasErasedName(rejected.message())
+        ? new Outcome.Rejected(id, rejected.code(), REJECTED_EARLIER)
+        : outcome.get();
+  }
+
+  /// Returns whether a word of the text is a former name of an erased account. Stored outcomes
+  /// cannot change, so such a name is withheld until its outcome is cleared.
+  private boolean hasErasedName(String text) {
+    return state.commandVersion() >= Command.VERSION_1_6
+        && USERNAME
+            .matcher(text)
+            .results()
+            .map(MatchResult::group)
+            .anyMatch(word -> state.isUsernameTaken(word) && state.accountNamed(word).isEmpty());
   }
 
   /// Advances the state's time to a command's time, but never backwards. Returns the new time.

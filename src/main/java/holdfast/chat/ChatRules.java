@@ -247,6 +247,7 @@ final class ChatRules {
     state.addAnnouncement(
         change.emit(
             part -> new ChatEvent.Announced(change.id(), part, change.time(), announce.text())),
+        announce.request().account(),
         announce.seconds() == 0 ? 0 : change.time() + MS_PER_SECOND * announce.seconds());
     return change.done();
   }

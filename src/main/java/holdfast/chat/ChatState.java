@@ -222,11 +222,16 @@ public interface ChatState extends NameState, OwnershipState, JoiningState, Visi
 
   /// Adds an announcement.
   ///
+  /// @param by the administrator, or 0 for an operator
   /// @param until when the announcement expires, or 0 to show it for as long as is allowed
-  void addAnnouncement(ChatEvent.Announced announcement, long until);
+  void addAnnouncement(ChatEvent.Announced announcement, long by, long until);
 
   /// Returns whether an administrator who has since been erased made the announcement `id`.
   boolean isAnnouncementErased(long id);
+
+  /// Deletes the account's announcements and the reasons that it gave, except in rooms on hold.
+  /// Requires command version 6.
+  void eraseEventTexts(long account);
 
   /// Marks the account as deleted at `time` and removes its password, profile, preferences, blocks,
   /// received invitations and bans. Its name and messages stay.

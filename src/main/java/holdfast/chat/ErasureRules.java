@@ -20,8 +20,9 @@ import java.util.stream.IntStream;
 /// gives it an [ErasedName]. Rows refer to accounts by id, so that takes the name out of every
 /// response.
 ///
-/// Reasons, past reactions and announcements are in append-only rows. They are withheld from
-/// clients once their author has an erased name: see `EventEncoder`, `ErasedTexts` and `ListReads`.
+/// Its reasons and announcements are deleted together with its name. Past reactions, events in
+/// memory and reasons in rooms on hold remain, and are withheld from clients: see `EventEncoder`
+/// and `ErasedTexts`.
 final class ErasureRules {
   /// Clients make a group's name from its members' names, and cut it at this length.
   private static final int CUT_GROUP_NAME_LENGTH = 32;
@@ -58,6 +59,9 @@ final class ErasureRules {
     // Renames come afterwards, because a command's room events must have consecutive parts.
     for (Room room : rooms) {
       isComplete &= renameGroup(change, names, room);
+    }
+    if (isComplete) {
+      state.eraseEventTexts(erase.account());
     }
     if (isComplete && !account.get().isErased()) {
       eraseName(change, account.get());

@@ -111,7 +111,7 @@ public final class MemoryChatState implements ChatState {
   private final Map<Long, Optional<Room.Keeper>> keepers = new HashMap<>();
   private final Map<Long, Boolean> guestsOnly = new HashMap<>();
   private final Map<Long, Boolean> onHold = new HashMap<>();
-  private final Map<Long, String> deletionReasons = new HashMap<>();
+  private final Map<Long, Map.Entry<Long, String>> deletionReasons = new HashMap<>();
   private Timelines timelines = Timelines.FIRST;
   private DedupFreeze freeze = DedupFreeze.NONE;
   private int commandVersion = 1;
@@ -459,6 +459,9 @@ public final class MemoryChatState implements ChatState {
                 .filter(
                     event -> event.room() == room && event.change() == ChatEvent.RoomChange.CLOSED)
                 .findFirst()
+                .filter(_ ->
+                    roomEvents.stream()
+                        .anyMatch(event -> event.room() == room && event.change().isArrival()))
                 .map(event ->
                     new Closing(
                         event.id(), event.account() == 0 ? List.of() : List.of(event.account()))))
@@ -732,7 +735,7 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
-  public void addAnnouncement(ChatEvent.Announced announcement, long until) {
+  public void addAnnouncement(ChatEvent.Announced announcement, long by, long until) {
     advanceTo(announcement.id());
     append(announcements, announcement);
   }
@@ -1060,7 +1063,27 @@ public final class MemoryChatState implements ChatState {
 
   @Override
   public void addDeletionReason(long message, long account, String reason) {
-    insert(deletionReasons, message, reason);
+    insert(deletionReasons, message, Map.entry(account, reason));
+  }
+
+  /// Leaves the announcements, because [#isAnnouncementErased] follows from the author's name.
+  @Override
+  public void eraseEventTexts(long account) {
+    removeAll(
+        deletionReasons,
+        message ->
+            deletionReasons.get(message).getKey() == account
+                && !isOnHold(existing(messageById, message).conversation()));
+    for (int i = 0; i < roomEvents.size(); i++) {
+      int at = i;
+      ChatEvent.RoomChanged event = roomEvents.get(at);
+      if (event.by() == account
+          && event.detail() instanceof RoomChangeDetail.Reason
+          && !isOnHold(ConversationId.room(event.room()))) {
+        roomEvents.set(at, event.with(new RoomChangeDetail.None()));
+        journal.recordUndo(() -> roomEvents.set(at, event));
+      }
+    }
   }
 
   @Override

@@ -1,6 +1,7 @@
 package holdfast.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ClientRequest;
@@ -8,6 +9,7 @@ import holdfast.api.RequestTypes;
 import holdfast.chat.model.ErasedName;
 import holdfast.command.HoldfastCommand;
 import holdfast.protocol.TestServers.TestUser;
+import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Facts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -156,8 +158,11 @@ final class ErasureTest {
       assertTrue(before.stream().anyMatch(line -> line.contains("xyzzy " + text)), text);
     }
 
+    assertEquals(4, marked(storedEventTexts()).size());
+
     run("user", "delete", NAME, "--messages", "--yes");
 
+    assertEquals(List.of(), marked(storedEventTexts()));
     assertEquals(List.of(), marked(replay()), "from memory");
     servers.closeAll();
     restart();
@@ -166,6 +171,40 @@ final class ErasureTest {
     assertTrue(replayed.stream().anyMatch(line -> line.contains("plans of ann")));
     assertErased();
     Facts.assertMentions(run("user", "delete", NAME, "--messages", "--yes"), "already");
+  }
+
+  /// Returns the texts of events in a new backup, wherever they may be stored.
+  private List<String> storedEventTexts() {
+    Path backup = directory.resolve("backup-" + ++exports);
+    run("backup", backup.toString());
+    try (Sqlite main = Sqlite.openReadOnly(backup, 64)) {
+      return main.query(
+              """
+              SELECT text FROM event_text UNION ALL SELECT reason FROM deletion_reason
+              UNION ALL SELECT detail FROM room_event UNION ALL SELECT text FROM announcement
+              """)
+          .list(row -> row.getString(1));
+    }
+  }
+
+  @Test
+  void aRetriedRejectionDoesNotQuoteTheName() throws Exception {
+    String add = "{'room':'#shared','usernames':['banned']}";
+    try (RawClient other = servers.as(ann, 1)) {
+      run("user", "rename", "banned", "plugh");
+      assertTrue(other.ask("ADD_MEMBERS", add, "'request_id':'a'").toString().contains("plugh"));
+      assertTrue(other.ask("ADD_MEMBERS", add, "'request_id':'a'").toString().contains("plugh"));
+      run("user", "delete", "plugh", "--yes");
+      assertEquals(
+          "[\"banned\"]",
+          other.ok("PROFILES", "{'usernames':['banned']}").path("deleted").toString());
+      run("user", "delete", "plugh", "--messages", "--yes");
+
+      JsonNode again = other.ask("ADD_MEMBERS", add, "'request_id':'a'");
+
+      assertEquals("FORBIDDEN", again.at("/payload/code").asString());
+      assertFalse(again.toString().contains("plugh"), again::toString);
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package holdfast.simulation;
 
+import holdfast.chat.ChatMachine;
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
@@ -278,7 +279,7 @@ final class SingleLogInvariants extends Invariants {
             && rejected.code() == RejectionCode.FORGOTTEN;
     ViolationException.unless(
         applied.duplicate()
-            ? !before.isEmpty() && applied.outcome().equals(before.getLast())
+            ? !before.isEmpty() && isSame(applied.outcome(), before.getLast())
             : before.isEmpty() || forgotten || isWithdrawn(applied.outcome()),
         "%s is applied as %s, before as %s",
         request.name(),
@@ -293,6 +294,15 @@ final class SingleLogInvariants extends Invariants {
           request.number() > last, "%s is applied after number %d", request.name(), last);
       lastNumbers.put(request.client(), Math.max(last, request.number()));
     }
+  }
+
+  /// Returns whether a duplicate got the first outcome, whose message an erasure may withhold.
+  private static boolean isSame(Outcome again, Outcome first) {
+    return again.equals(first)
+        || (first instanceof Outcome.Rejected rejected
+            && again.equals(
+                new Outcome.Rejected(
+                    rejected.id(), rejected.code(), ChatMachine.REJECTED_EARLIER)));
   }
 
   /// Returns whether the write was rejected as withdrawn, which may happen at any later time.

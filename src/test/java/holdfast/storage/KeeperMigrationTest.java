@@ -9,9 +9,11 @@ import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
+import holdfast.chat.model.RoomOptions;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.ServerId;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,9 +58,15 @@ final class KeeperMigrationTest {
           done(store, new Command.CreateAccount(1, request(0, "b", ""), "eve", "hash", false));
       long room = done(store, new Command.CreateRoom(1, request(ann, "c", ""), "#hr", "", true));
       done(store, new Command.DeleteRoom(1, request(ann, "d", ""), room));
+      done(
+          store,
+          new Command.ImportRoom(
+              1, request(0, "i", ""), 1, 2, "#slack", "", true, RoomOptions.DEFAULT));
+      done(store, new Command.EndImport(1, request(0, "j", ""), 2, List.of(), true));
 
       store.write(new Command.Members(1, false, Command.VERSION_1_6));
 
+      assertEquals(Optional.empty(), store.store.chat().lastOwners("#slack"), "never in use");
       Outcome taken =
           store.write(new Command.CreateRoom(1, request(eve, "e", ""), "#hr", "", true)).outcome();
       assertEquals(

@@ -3,7 +3,6 @@ package holdfast.storage.chat;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AccountKind;
-import holdfast.chat.model.ErasedName;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.RoomRole;
@@ -27,18 +26,6 @@ public final class ListReads {
   private static final int NAME_CHARS_MAX = 64;
 
   private static final Pattern STARS = Pattern.compile("\\*+");
-
-  /// An SQL condition that selects the announcements of erased administrators. Only the audit log
-  /// records the author.
-  static final String ANNOUNCEMENT_ERASED =
-      "EXISTS (SELECT 1 FROM admin_action x CROSS JOIN account a ON a.id = x.by"
-          + " WHERE x.id = announcement.id AND a.username GLOB '"
-          + ErasedName.PREFIX
-          + "*')";
-
-  /// An SQL condition that selects the announcements that are neither expired nor erased.
-  static final String ANNOUNCEMENT_ACTIVE =
-      "(until = 0 OR until > (SELECT time FROM state)) AND NOT " + ANNOUNCEMENT_ERASED;
 
   private static final String HAS_REAL_NAME =
       "id IN (SELECT account FROM profile WHERE instr(folded, ?6) > 0)";
@@ -150,9 +137,8 @@ public final class ListReads {
   /// Returns the newest `limit` announcements after `time`, oldest first.
   public List<ChatEvent.Announced> announcementsSince(long time, int limit) {
     return main.query(
-            "SELECT id, time, text FROM announcement WHERE time > ? AND "
-                + ANNOUNCEMENT_ACTIVE
-                + " ORDER BY id DESC LIMIT ?")
+            new EventTextRows(main).activeAnnouncements()
+                + " AND time > ? ORDER BY id DESC LIMIT ?")
         .with(time, limit)
         .list(row -> new ChatEvent.Announced(row.getLong(1), 0, row.getLong(2), row.getString(3)))
         .reversed();
@@ -225,14 +211,11 @@ public final class ListReads {
         .toList();
   }
 
-  /// Returns those of the given accounts that are deleted.
+  /// Returns those of the given names and aliases whose accounts are deleted.
   public List<String> deletedAccounts(List<String> usernames) {
     return usernames.stream()
         .filter(username ->
-            main.query("SELECT count(*) FROM account WHERE username = ?1 AND deleted > 0")
-                    .set(1, username)
-                    .number()
-                > 0)
+            new ChatRows(main).accountNamed(username).filter(Account::isDeleted).isPresent())
         .toList();
   }
 

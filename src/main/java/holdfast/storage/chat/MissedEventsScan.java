@@ -327,7 +327,7 @@ public final class MissedEventsScan {
     }
     for (ChatEvent.RoomChanged event : found) {
       if (filter.accepts(event)) {
-        withCurrentText(event).ifPresent(range.events::add);
+        withCurrentText(new EventTextRows(main).withReason(event)).ifPresent(range.events::add);
       }
     }
   }
@@ -356,9 +356,8 @@ public final class MissedEventsScan {
     int rowsMax = limit + ROWS_EXTRA;
     List<ChatEvent.Announced> found =
         main.query(
-                "SELECT id, time, text FROM announcement WHERE id BETWEEN ? AND ? AND "
-                    + ListReads.ANNOUNCEMENT_ACTIVE
-                    + " ORDER BY id LIMIT ?")
+                new EventTextRows(main).activeAnnouncements()
+                    + " AND id BETWEEN ? AND ? ORDER BY id LIMIT ?")
             .with(range.fromWhole(), range.to, rowsMax)
             .list(row ->
                 new ChatEvent.Announced(row.getLong(1), 0, row.getLong(2), row.getString(3)));

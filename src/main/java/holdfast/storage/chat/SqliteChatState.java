@@ -4,6 +4,7 @@ import holdfast.chat.AccountLimit;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatState;
 import holdfast.chat.Command;
+import holdfast.chat.RoomChangeDetail;
 import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.Account;
@@ -572,20 +573,34 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
-  public void addAnnouncement(ChatEvent.Announced announcement, long until) {
+  public void addAnnouncement(ChatEvent.Announced announcement, long by, long until) {
+    EventTextRows texts = new EventTextRows(main);
+    if (texts.exists()) {
+      texts.add(announcement, by, 0, announcement.text());
+    }
     main.query("INSERT INTO announcement(id, time, text, until) VALUES (?, ?, ?, ?)")
         .with(announcement.id(), announcement.time())
-        .set(3, announcement.text())
+        .set(3, texts.exists() ? "" : announcement.text())
         .set(4, until)
         .update();
   }
 
   @Override
   public boolean isAnnouncementErased(long id) {
-    return count(
-            "SELECT count(*) FROM announcement WHERE id = ? AND " + ListReads.ANNOUNCEMENT_ERASED,
-            id)
-        > 0;
+    return new EventTextRows(main).isErased(id);
+  }
+
+  @Override
+  public void eraseEventTexts(long account) {
+    new EventTextRows(main).erase(account);
+    main.query(
+            """
+            DELETE FROM deletion_reason WHERE account = ? AND NOT EXISTS (
+              SELECT 1 FROM message m CROSS JOIN room r ON r.id = m.high
+              WHERE m.id = deletion_reason.message AND m.low = 0 AND r.on_hold)
+            """)
+        .with(account)
+        .update();
   }
 
   @Override
@@ -1524,12 +1539,18 @@ public final class SqliteChatState implements ChatState {
   @Override
   public void addRoomEvent(ChatEvent.RoomChanged event) {
     boolean omitsText = event.change().replacesText() && commandVersion() >= Command.VERSION_1_5;
+    RoomChangeDetail detail = event.detail();
+    EventTextRows texts = new EventTextRows(main);
+    if (detail instanceof RoomChangeDetail.Reason(String text) && texts.exists()) {
+      texts.add(event, event.by(), event.room(), text);
+      detail = new RoomChangeDetail.Reason("");
+    }
     main.query(
             "INSERT INTO room_event(id, part, room, account, by, change, detail)"
                 + " VALUES (?, ?, ?, ?, ?, ?, ?)")
         .with(event.id(), event.part(), event.room(), event.account(), event.by())
         .set(6, event.change().name())
-        .set(7, omitsText ? "" : RoomDetailColumn.encode(event.detail()))
+        .set(7, omitsText ? "" : RoomDetailColumn.encode(detail))
         .update();
   }
 

@@ -279,9 +279,11 @@ final class SchemaSteps {
           CREATE INDEX former_name_of_account ON former_name(account) WHERE account <> 0;
           CREATE INDEX former_name_of_room ON former_name(room) WHERE room <> 0;
           -- Of a room closed earlier, only the account that deleted it or left it last is known.
+          -- One that never had a member is from an abandoned import, and reserves no name.
           UPDATE room SET closing = e.id, last_owners = iif(e.account = 0, '', CAST(e.account AS TEXT))
             FROM (SELECT room, max(id) AS id, account FROM room_event WHERE change = 'CLOSED'
-              GROUP BY room) e WHERE e.room = room.id;
+              GROUP BY room) e WHERE e.room = room.id
+              AND e.room IN (SELECT room FROM room_event WHERE change IN ('CREATED', 'JOINED'));
           CREATE INDEX preference_about_account ON preference(name)
             WHERE name = 'ignore' OR instr(name, '@') > 0;
           -- See KeeperRules.onOwnerDisabled. role 2: owner.
@@ -306,6 +308,18 @@ final class SchemaSteps {
               AND NOT EXISTS (SELECT 1 FROM message_change
                 WHERE kind = 1 AND low = l.low AND high = l.high AND seq = l.seq AND account = 0);
           UPDATE message_change SET emoji = '' WHERE kind = 1 AND emoji <> '';
+          -- See EventTextRows. Existing texts move here. The cast is as in schema version 3.
+          CREATE TABLE event_text(id INTEGER NOT NULL, part INTEGER NOT NULL,
+            account INTEGER NOT NULL, room INTEGER NOT NULL, text TEXT NOT NULL,
+            PRIMARY KEY (id, part)) STRICT, WITHOUT ROWID;
+          INSERT INTO event_text
+            SELECT id, part, by, room, CAST(substr(CAST(detail AS BLOB), 2) AS TEXT) FROM room_event
+            WHERE change IN ('LEFT', 'KICKED') AND detail GLOB ':*';
+          UPDATE room_event SET detail = ':' WHERE (id, part) IN (SELECT id, part FROM event_text);
+          INSERT OR IGNORE INTO event_text SELECT id, 0,
+            coalesce((SELECT by FROM admin_action x WHERE x.id = announcement.id), 0), 0, text
+            FROM announcement;
+          UPDATE announcement SET text = '';
           """);
 
   private static final String SEARCH_1 =

@@ -119,6 +119,8 @@ public final class Tables {
         id part account:kept room:kept name retired
       deletion_reason | MUTABLE | 6 | grows with deletions that have a reason, until their messages go
         message:of_message account:kept reason
+      event_text | MUTABLE | 6 | grows with announcements, and with departures that have a reason
+        id part account:kept room:kept text
       last_mark | MUTABLE | 6 | one per conversation and reader
         id account:kept low high seq
       timeline | MUTABLE | 1 | EntryId.TIMELINE_NUMBER_MAX
