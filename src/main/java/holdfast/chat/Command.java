@@ -1003,7 +1003,8 @@ public sealed interface Command {
 
   /// Renames a room, for one of its owners or for an operator.
   @Since(VERSION_1_6)
-  record RenameRoom(long time, RequestKey request, @Id long room, String name) implements Write {
+  record RenameRoom(long time, RequestKey request, @Id long room, String name)
+      implements Write, ChangesRoom {
     @Override
     public WritePolicy policy() {
       return WritePolicy.of(USER, Kind.RENAME_ROOM, /* isReplayed= */ true).withRoom(room);

@@ -113,8 +113,10 @@ final class ImportCommand extends ConfiguredCommand {
     try (OperatorClient client = client()) {
       Cluster cluster = new Cluster(client);
       if (abandon) {
-        printLine("abandoned %d unfinished conversations".formatted(cluster.abandon()));
-        return 0;
+        Cluster.Abandoned result = cluster.abandon();
+        printLine("abandoned %d unfinished conversations".formatted(result.count()));
+        result.rejected().forEach(this::printError);
+        return result.rejected().isEmpty() ? 0 : ExitStatus.FAILED;
       }
       Path file = export.orElseThrow();
       Path work =

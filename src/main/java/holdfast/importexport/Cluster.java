@@ -3,17 +3,20 @@ package holdfast.importexport;
 import static holdfast.api.RequestHeader.PLAIN;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
 import holdfast.api.ImportAdmin;
 import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.ImportItem;
+import holdfast.client.ChatException;
 import holdfast.config.ConfigException;
 import holdfast.operate.OperatorClient;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /// The cluster operations used by an import. After a failure, each request is retried on another
@@ -85,13 +88,26 @@ public final class Cluster {
     return ask(new ImportAdmin.ImportStatus(PLAIN, source, after), OkPayload.ImportItems.class);
   }
 
-  /// Abandons the import of every conversation that is not finished, and returns how many there
-  /// were.
-  public int abandon() throws IOException, InterruptedException {
-    Set<Long> locked = status(0).items().keySet();
-    for (long item : locked) {
-      write(new ImportAdmin.EndImport(PLAIN, item, List.of(), true));
+  /// The result of abandoning an import.
+  ///
+  /// @param count the number of conversations that were abandoned
+  /// @param rejected why each of the others stays locked, with its name
+  public record Abandoned(int count, List<String> rejected) {}
+
+  /// Abandons the import of every unfinished conversation for which that is allowed.
+  public Abandoned abandon() throws IOException, InterruptedException {
+    Collection<ImportItem> locked = status(0).items().values();
+    List<String> rejected = new ArrayList<>();
+    for (ImportItem item : locked) {
+      try {
+        write(new ImportAdmin.EndImport(PLAIN, item.item(), List.of(), true));
+      } catch (ChatException.Rejected e) {
+        if (e.code() != ErrorCode.FORBIDDEN) {
+          throw e;
+        }
+        rejected.add(item.name() + " stays locked: " + e.getMessage());
+      }
     }
-    return locked.size();
+    return new Abandoned(locked.size() - rejected.size(), rejected);
   }
 }

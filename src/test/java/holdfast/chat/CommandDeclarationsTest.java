@@ -75,7 +75,6 @@ final class CommandDeclarationsTest {
             Command.SetRoom.class,
             Command.SetHold.class,
             Command.SetTopic.class,
-            Command.RenameRoom.class,
             Command.SetPrivate.class,
             Command.SetRole.class,
             Command.Invite.class,

@@ -219,6 +219,33 @@ final class ImportTableTest {
     assertTrue(anna.ok("MEMBERS", general).findValuesAsString("username").contains("newcomer"));
   }
 
+  @Test
+  void aLockedRoomKeepsItsNameAndOnlyOneOnHoldIsNotAbandoned() throws Exception {
+    importPartly();
+    assertMentions(run(1, tempDir, "room", "rename", "#kiln", "#oven"), "imported");
+    anna.error("FORBIDDEN", "RENAME_ROOM", "{'room':'#general','name':'#lobby'}");
+    // The order in which rooms are abandoned follows from their ids in the import.
+    for (String held : List.of("#kiln", "#general")) {
+      run(0, tempDir, "room", "hold", held);
+      assertMentions(run(1, tempDir, "import", "--abandon"), "abandoned 1", held);
+      run(0, tempDir, "room", "hold", held, "--remove");
+      assertMentions(run(0, tempDir, "import", "--abandon"), "abandoned 1");
+      importPartly();
+    }
+  }
+
+  @Test
+  void theNameOfADeletedPrivateRoomWithoutAnOwnerIsTaken() throws Exception {
+    try (RawClient bob = servers.as(servers.register("bob"), 1)) {
+      bob.ok("CREATE_ROOM", "{'room':'#kiln','private':true}");
+    }
+    // An external account stays a member, but owns nothing.
+    run(0, tempDir, "user", "external", "bob", "--yes");
+    run(0, tempDir, "room", "delete", "#kiln", "--yes");
+    importing(0, "--yes");
+    assertEquals(List.of("#general", "#kiln-2"), rooms());
+  }
+
   private List<JsonNode> describe(String room) throws IOException {
     return List.of(
         anna.ok("MEMBERS", room).at("/members/0/role"),

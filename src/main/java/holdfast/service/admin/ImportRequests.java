@@ -162,8 +162,7 @@ final class ImportRequests {
                   it.isVacant(
                       rows.rows().roomOptions(it.id()), rows.lastSeq(ConversationId.room(it.id()))))
               .isPresent();
-      // A room of an abandoned import has had no owner, and may be imported again.
-      boolean isReserved = rows.rows().lastOwners(name).filter(all -> !all.isEmpty()).isPresent();
+      boolean isReserved = rows.rows().lastOwners(name).isPresent();
       return new OkPayload.ImportName(
           room.isPresent() || isReserved, false, room.map(Room::isPrivate), isVacant);
     }
