@@ -1,8 +1,11 @@
 package holdfast.operate;
 
 import holdfast.storage.restore.AccessChanges;
+import holdfast.storage.restore.LaterNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /// Tells the operator whom a restore keeps out, and what access it gives back.
 public final class AccessReport {
@@ -27,6 +30,7 @@ public final class AccessReport {
           "put on hold since, and restored on hold: "
               + String.join(", ", changes.holds().values().stream().sorted().toList()));
     }
+    lines.addAll(lines(changes.names()));
     for (AccessChanges.Kind kind : AccessChanges.Kind.values()) {
       if (changes.regained().containsKey(kind)) {
         lines.add(heading(kind) + ": " + String.join(", ", changes.regained().get(kind)));
@@ -37,8 +41,29 @@ public final class AccessReport {
                 ? "this machine's data ends at %s. Repeat any later changes"
                     .formatted(HumanUnits.utc(changes.knownUntil().getAsLong()))
                 : "this machine has no readable, later data of that cluster to compare with. Repeat any later changes")
-            + " that keep people out or remove text: disabled, deleted, erased or external accounts, changed passwords, revoked invite codes and webhooks, bans, rooms made private, and deleted rooms and messages. Also repeat any later holds");
+            + " that keep people out or remove text: disabled, deleted, erased or external accounts, changed passwords, revoked invite codes and webhooks, bans, rooms made private, and deleted rooms and messages. Also repeat any later holds and renames");
     return lines;
+  }
+
+  private static List<String> lines(LaterNames names) {
+    List<String> renames =
+        Stream.concat(names.accounts().stream(), names.rooms().stream())
+            .filter(rename -> !rename.old().equals(rename.names().getLast()))
+            .map(rename -> rename.old() + " as " + rename.names().getLast())
+            .toList();
+    List<String> reserved = names.lost().stream().flatMap(room -> room.names().stream()).toList();
+    return Stream.of(
+            Map.entry("renamed since, and restored under the new name", renames),
+            Map.entry(
+                "private and created since, so lost; these names stay reserved for the rooms' owners",
+                reserved),
+            Map.entry(
+                "names that lead to an earlier room again (check the scripts that write to them)",
+                names.returned()))
+        .filter(line -> !line.getValue().isEmpty())
+        .map(line ->
+            line.getKey() + ": " + String.join(", ", line.getValue().stream().sorted().toList()))
+        .toList();
   }
 
   private static String heading(AccessChanges.Repeated change) {

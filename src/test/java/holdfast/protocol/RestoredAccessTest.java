@@ -217,6 +217,101 @@ final class RestoredAccessTest {
   }
 
   @Test
+  void namesThatWereGivenSinceReachNobodyElse() throws Exception {
+    servers.register("eve");
+    servers.register("gone");
+    String backup;
+    try (RawClient anna = owner("anna")) {
+      anna.ok("CREATE_ROOM", "{'room':'#old'}");
+      backup = backUp("monday");
+      run("user", "rename", "anna", "anna.b");
+      run("user", "rename", "anna", "anna.berg");
+      run("user", "rename", "gone", "erased");
+      run("user", "delete", "erased", "--messages", "--yes");
+      run("room", "rename", "#ops", "#infra");
+      run("room", "rename", "#ops", "#platform");
+      anna.ok("DELETE_ROOM", "{'room':'#old'}");
+      anna.ok("CREATE_ROOM", "{'room':'#public'}");
+      for (String room : List.of("#old", "#hr", "#deleted")) {
+        anna.ok("CREATE_ROOM", "{'room':'%s','private':true}".formatted(room));
+      }
+      run("room", "rename", "#hr", "#people");
+      anna.ok("DELETE_ROOM", "{'room':'#deleted'}");
+    }
+
+    for (int round = 0; round < 2; round++) {
+      String printed = restore(backup);
+
+      assertTrue(
+          line(printed, "renamed since")
+              .endsWith(": #ops as #platform, anna as anna.berg, gone as erased"),
+          printed);
+      assertTrue(line(printed, "stay reserved").endsWith(": #deleted, #hr, #people"), printed);
+      try (RawClient anna = servers.client(1);
+          RawClient eve = servers.client(1)) {
+        for (String name : List.of("anna", "anna.b", "anna.berg")) {
+          assertEquals(
+              "anna.berg", anna.ok("LOGIN", credentials(name)).path("username").asString());
+        }
+        for (String room : List.of("#ops", "#infra", "#platform")) {
+          anna.ok("SEND", "{'to':'%s','text':'alert'}".formatted(room));
+        }
+        assertEquals(
+            List.of("#old", "#platform"), anna.ok("ROOMS", "{}").findValuesAsString("room"));
+        eve.error("USERNAME_TAKEN", "REGISTER", credentials("erased"));
+        eve.ok("LOGIN", credentials("eve"));
+        for (String room : List.of("#hr", "#people", "#deleted")) {
+          eve.error(
+              "ROOM_EXISTS",
+              "CREATE_GROUP",
+              "{'room':'%s','title':'','usernames':['anna']}".formatted(room));
+        }
+        if (round == 0) {
+          assertTrue(line(printed, "earlier room").endsWith(": #old"), printed);
+          anna.ok("CREATE_ROOM", "{'room':'#hr','private':true}");
+        } else {
+          eve.ok("CREATE_ROOM", "{'room':'#public'}");
+          anna.ok("CREATE_ROOM", "{'room':'#deleted','private':true}");
+        }
+      }
+    }
+    run("check");
+  }
+
+  @Test
+  void aRoomOnHoldStaysOpenAndOneThatClosesIsAudited() throws Exception {
+    String backup;
+    try (RawClient leaver = servers.as(servers.register("leaver"), 1);
+        RawClient contractor = servers.as(servers.register("contractor"), 1);
+        RawClient anna = servers.as(servers.register("anna"), 1)) {
+      contractor.ok("CREATE_ROOM", "{'room':'#general'}");
+      for (String room : List.of("#held", "#free", "#written")) {
+        leaver.ok("CREATE_ROOM", "{'room':'%s'}".formatted(room));
+      }
+      anna.ok("JOIN_ROOM", "{'room':'#written'}");
+      leaver.ok("SEND", "{'to':'#written','text':'erased before the hold'}");
+      backup = backUp("monday");
+    }
+    run("room", "hold", "#general");
+    run("room", "hold", "#held");
+    run("user", "external", "contractor", "--yes");
+    run("user", "delete", "leaver", "--messages", "--yes");
+    run("room", "hold", "#written");
+
+    restore(backup);
+
+    try (RawClient operator = servers.operator(1)) {
+      JsonNode rooms = operator.ok("ALL_ROOMS", "{}");
+      assertEquals(List.of("#general", "#held", "#written"), rooms.findValuesAsString("room"));
+      assertEquals(List.of("true", "true", "true"), rooms.findValuesAsString("on_hold"));
+      assertEquals(List.of("1"), rooms.findValuesAsString("deleted_messages"));
+      JsonNode actions = operator.ok("ADMIN_ACTIONS", "{'limit':2}");
+      assertEquals(List.of("delete_room", "erase_account"), actions.findValuesAsString("action"));
+      assertEquals(List.of("#free"), actions.findValuesAsString("room"));
+    }
+  }
+
+  @Test
   void textThatReturnsIsListed() throws Exception {
     String backup;
     try (RawClient anna = servers.as(servers.register("anna"), 1);

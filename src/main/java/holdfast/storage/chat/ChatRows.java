@@ -471,7 +471,7 @@ public final class ChatRows {
   }
 
   /// Decodes a list of ids that are separated by spaces.
-  static List<Long> ids(String text) {
+  public static List<Long> ids(String text) {
     return text.isEmpty() ? List.of() : Stream.of(text.split(" ", -1)).map(Long::valueOf).toList();
   }
 

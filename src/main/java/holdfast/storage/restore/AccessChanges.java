@@ -45,6 +45,7 @@ public record AccessChanges(
     Map<Long, String> holds,
     OptionalLong knownUntil,
     LaterAccounts later,
+    LaterNames names,
     Map<Repeated, List<String>> repeated) {
   private static final int CACHE_KIB = 8 * 1024;
 
@@ -111,6 +112,7 @@ public record AccessChanges(
       long time,
       Map<Long, Lockout> accounts,
       LaterAccounts details,
+      StoredNames names,
       Set<Grant> grants,
       Map<Long, RoomState> rooms,
       Registration registration,
@@ -179,6 +181,11 @@ public record AccessChanges(
         holds(then, newestFirst),
         newestFirst.stream().mapToLong(Access::time).max(),
         since,
+        LaterNames.since(
+            then.names(),
+            newestFirst.stream().map(Access::names).toList(),
+            then.accounts().keySet(),
+            since),
         Map.of(
             Repeated.ERASED,
             sorted(erased),
@@ -315,6 +322,7 @@ public record AccessChanges(
         sqlite.number("SELECT time FROM state"),
         accounts,
         LaterAccounts.read(sqlite),
+        StoredNames.read(sqlite),
         grants(sqlite, now),
         rooms,
         Registration.ofPreference(rows.preference(0, Registration.PREFERENCE)),

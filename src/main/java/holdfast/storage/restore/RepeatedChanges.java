@@ -12,6 +12,7 @@ import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.Room;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.chat.AppliedState;
@@ -22,6 +23,7 @@ import holdfast.storage.restore.AccessChanges.Lockout;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.Tables;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,10 +31,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Repeats in a restored database what has happened since the backup: bot marks, hand-overs,
-/// external accounts, lockouts, erasures and holds. It uses the state machine's rules, but no log
-/// entries, because users can sign in before the new cluster has a primary. A change that the rules
-/// reject in the older state is skipped.
+/// Repeats in a restored database what has happened since the backup: new names, holds, bot marks,
+/// hand-overs, external accounts, lockouts and erasures. It uses the state machine's rules, but no
+/// log entries, because users can sign in before the new cluster has a primary. A change that the
+/// rules reject in the older state is skipped.
 final class RepeatedChanges {
   private static final int INDEX_WEIGHT_MAX = 65_536;
 
@@ -63,20 +65,35 @@ final class RepeatedChanges {
   static void apply(Sqlite sqlite, ReplacedData replaced) {
     if (!replaced.disabled().isEmpty()
         || !replaced.later().accounts().isEmpty()
+        || !replaced.names().changesNothing()
         || !replaced.holds().isEmpty()) {
       RepeatedChanges changes = new RepeatedChanges(sqlite, replaced.later());
-      sqlite.inTransaction(() -> changes.repeat(replaced.disabled(), replaced.holds()));
+      sqlite.inTransaction(
+          () -> changes.repeat(replaced.disabled(), replaced.names(), replaced.holds()));
     }
   }
 
-  private void repeat(List<Lockout> lockouts, List<Long> holds) {
+  private void repeat(List<Lockout> lockouts, LaterNames names, List<Long> holds) {
     List<Long> externals = accounts(row -> row.kind() == AccountKind.EXTERNAL);
     List<Long> bots = accounts(row -> row.kind() == AccountKind.BOT);
     List<Long> erased = accounts(LaterAccounts.Row::isErased);
     List<Long> partlyErased = accounts(LaterAccounts.Row::isPartlyErased);
-    if (!Stream.of(externals, bots, erased, partlyErased, holds).allMatch(List::isEmpty)) {
+    if (!names.changesNothing()
+        || !Stream.of(externals, bots, erased, partlyErased, holds).allMatch(List::isEmpty)) {
       ChatMachine.upgradeOffline(chat);
     }
+    // Names come before erasures, which retire them. Holds come before all that can close a room.
+    names.accounts().forEach(this::renameAccount);
+    names.rooms().forEach(this::renameRoom);
+    names.lost().forEach(this::reserve);
+    List<Long> held = new ArrayList<>();
+    for (long room : holds) {
+      if (setHold(room, true)) {
+        audit(AdminAction.Kind.HOLD_ROOM, 0, room, "");
+        held.add(room);
+      }
+    }
+
     Set<Long> leavers = new TreeSet<>(externals);
     leavers.addAll(erased);
     leavers.addAll(partlyErased);
@@ -91,20 +108,58 @@ final class RepeatedChanges {
     for (Lockout one : lockouts.stream().sorted(comparingLong(Lockout::time)).toList()) {
       ChatMachine.disableOffline(chat, ++id, one.account(), one.time());
     }
-    erased.forEach(this::erase);
+    erased.forEach(this::delete);
+    partlyErased.forEach(this::delete);
     // An erasure that was completed came before the hold of any room that it changed. One that was
     // not must stop at the holds again.
-    for (long room : holds) {
-      if (write(new Command.SetHold(time, OPERATOR, room, /* remove= */ false))) {
-        audit(AdminAction.Kind.HOLD_ROOM, 0, room, "");
-      }
-    }
+    held.forEach(room -> setHold(room, false));
+    erased.forEach(this::erase);
+    held.forEach(room -> setHold(room, true));
     for (long account : partlyErased) {
       erase(account);
       // This tells a second restore of the erasure.
       audit(AdminAction.Kind.DELETE_ACCOUNT, account, 0, AdminAction.WITH_MESSAGES);
     }
+    auditClosedRooms();
     deleteEvents();
+  }
+
+  private void renameAccount(LaterNames.Rename rename) {
+    boolean isRenamed = false;
+    for (String name : rename.names()) {
+      // A guest of the backup must have left before the name was taken.
+      chat.accountNamed(name).filter(Account::isGuest).map(Account::id).ifPresent(this::delete);
+      isRenamed |= write(new Command.RenameAccount(time, OPERATOR, rename.id(), name));
+    }
+    if (isRenamed) {
+      audit(AdminAction.Kind.RENAME_ACCOUNT, rename.id(), 0, rename.old());
+    }
+  }
+
+  private void renameRoom(LaterNames.Rename rename) {
+    boolean isRenamed = false;
+    for (String name : rename.names()) {
+      isRenamed |= write(new Command.RenameRoom(time, OPERATOR, rename.id(), name));
+    }
+    if (isRenamed) {
+      boolean isPrivate = chat.room(rename.id()).orElseThrow().isPrivate();
+      audit(AdminAction.Kind.RENAME_ROOM, 0, rename.id(), isPrivate ? "" : rename.old());
+    }
+  }
+
+  /// Adds a lost room as a closed one, which reserves its names.
+  private void reserve(LaterNames.LostRoom room) {
+    if (chat.room(room.id()).isPresent()) {
+      return;
+    }
+    chat.addRoom(new Room(room.id(), room.names().getFirst(), "", true, false));
+    room.names().stream().skip(1).forEach(name -> chat.renameRoom(++id, 0, room.id(), name));
+    chat.closeRoom(room.id(), time);
+    chat.setLastOwners(room.id(), ++id, room.owners());
+  }
+
+  private boolean setHold(long room, boolean isOnHold) {
+    return write(new Command.SetHold(time, OPERATOR, room, /* remove= */ !isOnHold));
   }
 
   private List<Long> accounts(Predicate<LaterAccounts.Row> filter) {
@@ -156,12 +211,15 @@ final class RepeatedChanges {
     return write(new Command.GiveRoom(time, OPERATOR, room, account));
   }
 
-  /// Does what `user delete --messages` does.
+  private void delete(long account) {
+    write(new Command.RemoveAccount(time, OPERATOR, account, List.of(), /* messages= */ false));
+  }
+
+  /// Does what `user delete --messages` does to a deleted account.
   private void erase(long account) {
     if (chat.account(account).filter(Account::isErased).isPresent()) {
       return;
     }
-    write(new Command.RemoveAccount(time, OPERATOR, account, List.of(), /* messages= */ true));
     AuthorReads authors = new AuthorReads(sqlite);
     boolean hasHeld = false;
     Optional<Long> next = Optional.of(0L);
@@ -176,6 +234,15 @@ final class RepeatedChanges {
     write(
         new Command.EraseAccount(
             time, OPERATOR, account, authors.roomsWithTexts(account), !hasHeld));
+  }
+
+  /// Records the rooms that the repeated changes have closed, because their events do not stay.
+  private void auditClosedRooms() {
+    sqlite
+        .query("SELECT room FROM room_event WHERE id > ? AND change = 'CLOSED' ORDER BY id, part")
+        .with(appliedId)
+        .list(row -> row.getLong(1))
+        .forEach(room -> audit(AdminAction.Kind.DELETE_ROOM, 0, room, ""));
   }
 
   private void audit(AdminAction.Kind kind, long account, long room, String detail) {

@@ -1,5 +1,6 @@
 package holdfast.storage.restore;
 
+import holdfast.chat.model.EntryId;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.StoreException;
@@ -21,9 +22,10 @@ public record ReplacedData(
     long term,
     List<AccessChanges.Lockout> disabled,
     LaterAccounts later,
+    LaterNames names,
     List<Long> holds) {
   public static final ReplacedData NONE =
-      new ReplacedData(List.of(), 0, List.of(), LaterAccounts.NONE, List.of());
+      new ReplacedData(List.of(), 0, List.of(), LaterAccounts.NONE, LaterNames.NONE, List.of());
 
   public ReplacedData {
     clusters = List.copyOf(clusters);
@@ -45,8 +47,17 @@ public record ReplacedData(
             clusters.addAll(summary.replaces().ids());
           });
     }
+    // A lost room keeps its id, which no new command may get, even if its log cannot be read.
+    for (LaterNames.LostRoom room : changes.names().lost()) {
+      term = Math.max(term, EntryId.timelineOf(room.id()) << EntryId.TERM_BITS);
+    }
     return new ReplacedData(
-        clusters, term, changes.lockouts(), changes.later(), List.copyOf(changes.holds().keySet()));
+        clusters,
+        term,
+        changes.lockouts(),
+        changes.later(),
+        changes.names(),
+        List.copyOf(changes.holds().keySet()));
   }
 
   private static Optional<LogFiles> logOf(Path directory) {

@@ -177,7 +177,9 @@ final class DirectorySeederTest {
           stateFile,
           temp.resolve("new"),
           DirectorySeeder.NewCluster.random(NOW)
-              .replacing(new ReplacedData(List.of(), 0, lockouts, LaterAccounts.NONE, List.of())));
+              .replacing(
+                  new ReplacedData(
+                      List.of(), 0, lockouts, LaterAccounts.NONE, LaterNames.NONE, List.of())));
 
       Path restored = temp.resolve("new/holdfast.db");
       assertNotEquals(
