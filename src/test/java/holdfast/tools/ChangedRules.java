@@ -36,10 +36,14 @@ final class ChangedRules {
           new Rule("a stale list", Command.VERSION_1_5, this::addToList, "carol", "bob carol"),
           new Rule("a room that was left", Command.VERSION_1_5, this::rejoin, "NO_SUCH_ROOM", "OK"),
           new Rule(
-              "a disabled heir", Command.VERSION_1_6, this::leaveToDisabled, "member", "owner"));
+              "a disabled heir", Command.VERSION_1_6, this::leaveToDisabled, "member", "owner"),
+          new Rule("earlier messages", Command.VERSION_1_6, this::unreadAfterJoining, "1", "0"),
+          new Rule(
+              "a deleted room's name", Command.VERSION_1_6, this::takeName, "OK", "ROOM_EXISTS"));
 
   private final ServerProcesses servers;
   private final String token;
+  private final String otherToken;
   private final int oldVersion;
   private int rooms;
 
@@ -54,6 +58,12 @@ final class ChangedRules {
         client.ok("REGISTER", CREDENTIALS.replace("leaver", name), "'ack':'all'");
       }
       operator.ok("DISABLE_ACCOUNT", "{'username':'asleep'}");
+      // New accounts join `#general` if an administrator owns it.
+      operator.ok("SET_ADMINISTRATOR", "{'username':'leaver'}");
+      client.ok("CREATE_ROOM", "{'room':'#general'}");
+      client.ok("SEND", "{'to':'#general','text':'welcome'}", "'ack':'all'");
+      otherToken =
+          client.ok("LOGIN", CREDENTIALS.replace("leaver", "awake")).path("token").asString();
     } catch (ConfigException e) {
       throw new IOException(e);
     }
@@ -140,19 +150,49 @@ final class ChangedRules {
         .asString();
   }
 
+  /// Signs up by the link of a room, and returns the number of unread messages in `#general`.
+  private String unreadAfterJoining(int number) throws InterruptedException {
+    String room = createRoom(number);
+    String code = "'invite_code':'code-of-the-room-number-%d'".formatted(rooms);
+    String credentials = CREDENTIALS.replace("leaver", "newcomer" + rooms);
+    ok(number, "SET_INVITE_CODE", "{'room':'%s',%s}".formatted(room, code));
+    ok(number, "REGISTER", credentials.replace("}", ",%s,'general':true}".formatted(code)));
+    String newcomer = ok(number, "LOGIN", credentials).path("token").asString();
+    return RawClient.okPayload(ask(newcomer, number, "CONVERSATIONS", "{}"))
+        .path("conversations")
+        .valueStream()
+        .filter(one -> one.path("conversation").asString().equals("#general"))
+        .findFirst()
+        .orElseThrow()
+        .path("unread")
+        .asString();
+  }
+
+  /// Lets another account create a private room under the name of a deleted one.
+  private String takeName(int number) throws InterruptedException {
+    String room = "'room':'%s'".formatted(createRoom(number));
+    ok(number, "DELETE_ROOM", "{%s}".formatted(room));
+    return result(ask(otherToken, number, "CREATE_ROOM", "{%s,'private':true}".formatted(room)));
+  }
+
   private JsonNode ok(int number, String type, String payload) throws InterruptedException {
     return RawClient.okPayload(ask(number, type, payload));
   }
 
-  /// Retries a request while the cluster elects a primary, and returns its final response.
   private JsonNode ask(int number, String type, String payload) throws InterruptedException {
+    return ask(token, number, type, payload);
+  }
+
+  /// Retries a request while the cluster elects a primary, and returns its final response.
+  private JsonNode ask(String as, int number, String type, String payload)
+      throws InterruptedException {
     String requestId = "'request_id':'%s'".formatted(UUID.randomUUID());
     AtomicReference<JsonNode> response = new AtomicReference<>();
     MixedVersions.retry(
         type + " at server " + number,
         () -> {
           try (RawClient client = RawClient.connect(servers.clientPort(number))) {
-            client.ok("LOGIN", "{'token':'%s'}".formatted(token));
+            client.ok("LOGIN", "{'token':'%s'}".formatted(as));
             response.set(client.ask(type, payload, requestId, "'read':'linearizable'"));
             return !response.get().at("/payload/retry").asBoolean(false);
           }
