@@ -14,6 +14,8 @@ abstract class Cluster {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+  final Processes processes = new Processes();
+
   /// A client of one server. Thread-safe.
   interface Writer extends AutoCloseable {
     /// Stores `value` under `id`. The result completes when the write is acknowledged.
@@ -29,20 +31,20 @@ abstract class Cluster {
 
   /// Starts the servers, and returns their clients.
   final List<Writer> start(Path directory) throws Exception {
+    startServers(directory);
+    return retry(this::connect);
+  }
+
+  final void startServers(Path directory) throws Exception {
     for (int server = 0; server < SERVERS; server++) {
       ProcessBuilder process = new ProcessBuilder(command(server, directory));
       // Holdfast runs with its default settings.
       process.environment().keySet().removeIf(name -> name.matches("HOLDFAST_(?!JAVA_OPTS).*"));
-      process
-          .directory(directory.toFile())
-          .redirectErrorStream(true)
-          .redirectOutput(directory.resolve(server + ".log").toFile())
-          .start();
+      processes.start(process, directory.resolve(server + ".log"));
     }
-    return retry(this::connect);
   }
 
-  private static <T> T retry(Callable<T> attempt) throws Exception {
+  static <T> T retry(Callable<T> attempt) throws Exception {
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (true) {
       try {
@@ -60,12 +62,5 @@ abstract class Cluster {
     if (!condition) {
       throw new IllegalStateException(failure);
     }
-  }
-
-  /// Kills all processes that this program has started, and waits until they have exited.
-  static void killAll() {
-    List<ProcessHandle> children = ProcessHandle.current().children().toList();
-    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
-    children.forEach(child -> child.onExit().join());
   }
 }

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 /// Measures each system once per round, on new servers and again after a warm-up, and prints the
 /// medians as a Markdown table. The systems alternate, because a machine's speed drifts.
 ///
-/// Arguments: an empty directory, the number of rounds, the seconds per load, and the systems.
+/// Arguments: `stores`, or `chat` for [CompareChat]; an empty directory; the number of rounds; the
+/// seconds per load; and the systems.
 public final class Compare {
   private static final List<String> SYSTEMS = List.of("holdfast", "redis", "etcd", "jraft");
 
@@ -51,14 +52,17 @@ public final class Compare {
   private Compare() {}
 
   public static void main(String[] arguments) {
-    Runtime.getRuntime().addShutdownHook(new Thread(Cluster::killAll));
+    Runtime.getRuntime().addShutdownHook(new Thread(Processes::stopAll));
     try {
-      List<String> named = List.of(arguments).subList(3, arguments.length);
-      compare(
-          Path.of(arguments[0]),
-          Integer.parseInt(arguments[1]),
-          Integer.parseInt(arguments[2]),
-          named.isEmpty() ? SYSTEMS : named);
+      Path data = Path.of(arguments[1]);
+      int rounds = Integer.parseInt(arguments[2]);
+      int seconds = Integer.parseInt(arguments[3]);
+      List<String> named = List.of(arguments).subList(4, arguments.length);
+      if (arguments[0].equals("chat")) {
+        CompareChat.compare(data, rounds, seconds, named.isEmpty() ? CompareChat.SYSTEMS : named);
+      } else {
+        compare(data, rounds, seconds, named.isEmpty() ? SYSTEMS : named);
+      }
     } catch (Throwable e) {
       e.printStackTrace();
       System.exit(1);
@@ -106,7 +110,7 @@ public final class Compare {
         }
       }
     } finally {
-      Cluster.killAll();
+      Processes.killAll();
     }
     return rates;
   }
@@ -125,17 +129,23 @@ public final class Compare {
 
   private static Cluster cluster(String name) {
     return switch (name) {
-      case "holdfast" -> new Holdfast(Path.of("."));
       case "redis" -> new Redis();
       case "etcd" -> new Etcd();
       case "jraft" -> new JRaft();
-      case String other when other.startsWith(CHECKOUT) ->
-          new Holdfast(Path.of(other.substring(CHECKOUT.length())));
-      default -> throw new IllegalArgumentException(name + " is not one of " + SYSTEMS);
+      default -> holdfast(name, SYSTEMS);
     };
   }
 
-  private static <T extends Comparable<T>> T median(Stream<T> values) {
+  /// Returns the Holdfast that `name` denotes. For another name, the error lists `systems`.
+  static Holdfast holdfast(String name, List<String> systems) {
+    if (name.startsWith(CHECKOUT)) {
+      return new Holdfast(Path.of(name.substring(CHECKOUT.length())));
+    }
+    Cluster.require(name.equals("holdfast"), name + " is not one of " + systems);
+    return new Holdfast(Path.of("."));
+  }
+
+  static <T extends Comparable<T>> T median(Stream<T> values) {
     List<T> sorted = values.sorted().toList();
     return sorted.get(sorted.size() / 2);
   }

@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,19 +20,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 
-/// Holdfast with its default settings, started from a built checkout. Each message is one SEND to
-/// an offline account. Each server has one client, with its own account.
-final class Holdfast extends Cluster {
+/// Holdfast with its default settings, started from a built checkout.
+///
+/// As a store, each message is one SEND to an offline account, and each server has one client with
+/// its own account. As a chat system, each sender uses another server than its recipient.
+final class Holdfast extends Cluster implements ChatSystem {
   private static final int CLIENT_PORT = 30240;
   private static final int PEER_PORT = 30250;
   private static final int BUFFER_BYTES = 64 << 10;
   private static final String OK = "{\"type\":\"OK\",\"id\":";
   private static final String ERROR = "{\"type\":\"ERROR\",\"id\":";
+  private static final String MESSAGE = "{\"type\":\"MESSAGE\",";
   private static final Executor AFTER_BACKOFF =
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
   private final Path checkout;
+
+  private List<Pair> pairs = List.of();
 
   Holdfast(Path checkout) {
     this.checkout = checkout;
@@ -51,27 +60,115 @@ final class Holdfast extends Cluster {
     return List.of(script, Integer.toString(server + 1), "--config", file.toString());
   }
 
-  @Override
-  List<Writer> connect() throws IOException {
+  private static Void requireReady() throws IOException {
     for (int server = 0; server < SERVERS; server++) {
       try (Client client = new Client(server)) {
         String status = client.ask("STATUS", "{}");
         require(status.contains("\"failures_tolerated\":1"), status);
       }
     }
+    return null;
+  }
+
+  @Override
+  List<Writer> connect() throws IOException {
+    requireReady();
     List<Writer> writers = new ArrayList<>();
     for (int server = 0; server < SERVERS; server++) {
       Client client = new Client(server);
       if (server == 0) {
         client.ask("REGISTER", credentials("archive"));
       }
-      client.ask("REGISTER", credentials("writer" + server));
-      client.ask("LOGIN", credentials("writer" + server));
+      client.signUp("writer" + server);
       boolean isPrimary = client.ask("HELLO", "{}").contains("\"primary\":\"" + (server + 1) + '"');
       client.reader.start();
       writers.add(isPrimary ? 0 : writers.size(), client);
     }
     return writers;
+  }
+
+  @Override
+  public List<Writer> startPairs(Path directory, int count) throws Exception {
+    startServers(directory);
+    retry(Holdfast::requireReady);
+    // Concurrently, because each server hashes one password at a time.
+    pairs =
+        IntStream.range(0, count)
+            .boxed()
+            .gather(Gatherers.mapConcurrent(SERVERS, Holdfast::signUpPair))
+            .toList();
+    return List.copyOf(pairs);
+  }
+
+  private static Pair signUpPair(int number) {
+    try {
+      Client sender = new Client(number % SERVERS);
+      Client recipient = new Client((number + 1) % SERVERS);
+      Inbox inbox = new Inbox();
+      recipient.signUp("recipient" + number);
+      recipient.onMessage = line -> inbox.onMessage(field(line, "\"text\":\"", '"'));
+      String token = field(sender.signUp("sender" + number), "\"token\":\"", '"');
+      sender.reader.start();
+      recipient.reader.start();
+      return new Pair(sender, token, recipient, "@recipient" + number, inbox);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Adds up each conversation's last `seq` on each server. They count from 1, without gaps.
+  @Override
+  public List<Long> storedMessages() throws IOException {
+    String newest = "{\"conversation\":\"%s\",\"limit\":1}";
+    List<Long> counts = new ArrayList<>();
+    for (int server = 0; server < SERVERS; server++) {
+      long count = 0;
+      for (Pair pair : pairs) {
+        try (Client client = new Client(server)) {
+          client.ask("LOGIN", "{\"token\":\"" + pair.senderToken + "\"}");
+          String history = client.ask("HISTORY", newest.formatted(pair.to));
+          count += Long.parseLong(field(history, "\"seq\":", ','));
+        }
+      }
+      counts.add(count);
+    }
+    return counts;
+  }
+
+  @Override
+  public Processes processes() {
+    return processes;
+  }
+
+  /// Returns the part of `line` between `prefix` and the next `end`.
+  private static String field(String line, String prefix, char end) {
+    int start = line.indexOf(prefix);
+    if (start < 0) {
+      throw new IllegalStateException("no " + prefix + " in " + line);
+    }
+    start += prefix.length();
+    return line.substring(start, line.indexOf(end, start));
+  }
+
+  private record Pair(Client sender, String senderToken, Client recipient, String to, Inbox inbox)
+      implements Writer {
+    @Override
+    public CompletableFuture<?> write(long id, String value) throws IOException {
+      CompletableFuture<Void> delivery = inbox.expect(value);
+      sender
+          .send(id, to, value)
+          .exceptionally(failure -> {
+            inbox.fail(failure);
+            return null;
+          });
+      return delivery;
+    }
+
+    @Override
+    public void close() throws IOException {
+      sender.close();
+      recipient.close();
+    }
   }
 
   private static String credentials(String username) {
@@ -90,6 +187,9 @@ final class Holdfast extends Cluster {
 
     /// The ids of the writes that got a retryable error. Guarded by this object's lock.
     private final SortedSet<Long> rejected = new TreeSet<>();
+
+    /// Receives the line of each MESSAGE event. Set before the reader starts.
+    private Consumer<String> onMessage = _ -> {};
 
     Client(int server) throws IOException {
       socket = new Socket(HOST, CLIENT_PORT + server);
@@ -112,9 +212,19 @@ final class Holdfast extends Cluster {
       }
     }
 
+    /// Creates an account, signs in, and returns the response to LOGIN.
+    String signUp(String username) throws IOException {
+      ask("REGISTER", credentials(username));
+      return ask("LOGIN", credentials(username));
+    }
+
     @Override
     public CompletableFuture<?> write(long id, String value) throws IOException {
-      String payload = "{\"to\":\"@archive\",\"text\":\"" + value.replace("\"", "\\\"") + "\"}";
+      return send(id, "@archive", value);
+    }
+
+    CompletableFuture<Void> send(long id, String to, String text) throws IOException {
+      String payload = "{\"to\":\"" + to + "\",\"text\":\"" + text.replace("\"", "\\\"") + "\"}";
       String head = "{\"type\":\"SEND\",\"id\":" + id + ",\"request_id\":\"m" + id + '"';
       byte[] frame = (head + ",\"payload\":" + payload + "}\n").getBytes(UTF_8);
       Send send = new Send(frame, new CompletableFuture<>());
@@ -135,6 +245,8 @@ final class Holdfast extends Cluster {
           } else if (line.startsWith(ERROR)) {
             require(line.contains("\"retry\":true"), line);
             retryLater(idAfter(ERROR, line));
+          } else if (line.startsWith(MESSAGE)) {
+            onMessage.accept(line);
           }
           if (!in.ready()) {
             out.flush();

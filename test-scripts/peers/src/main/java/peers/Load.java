@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
 /// A closed loop: each slot sends its next write when its previous one is acknowledged. A failed
@@ -19,16 +20,28 @@ final class Load implements AutoCloseable {
   /// How long the last writes of a run may take.
   private static final int DRAIN_SECONDS_MAX = 15;
 
-  private final List<Cluster.Writer> writers;
-
   /// All ids have twelve digits.
-  private final AtomicLong ids = new AtomicLong(100_000_000_000L);
+  private static final long FIRST_ID = 100_000_000_000L;
+
+  private final List<Cluster.Writer> writers;
+  private final LongFunction<String> valueOfId;
+  private final AtomicLong ids = new AtomicLong(FIRST_ID);
 
   private final AtomicLong acknowledged = new AtomicLong();
   private volatile long endNanos;
 
   Load(List<Cluster.Writer> writers) {
+    this(writers, id -> BEFORE_ID + id + AFTER_ID);
+  }
+
+  Load(List<Cluster.Writer> writers, LongFunction<String> valueOfId) {
     this.writers = writers;
+    this.valueOfId = valueOfId;
+  }
+
+  /// Returns the number of writes of all runs. Between runs, all of them are acknowledged.
+  long writes() {
+    return ids.get() - FIRST_ID;
   }
 
   /// Returns the number of acknowledged writes per second.
@@ -51,7 +64,7 @@ final class Load implements AutoCloseable {
     long id = ids.getAndIncrement();
     try {
       writer
-          .write(id, BEFORE_ID + id + AFTER_ID)
+          .write(id, valueOfId.apply(id))
           .whenComplete((_, failure) -> {
             if (failure != null) {
               done.completeExceptionally(failure);
