@@ -3,9 +3,11 @@ package holdfast.api;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import holdfast.chat.Command;
 import holdfast.chat.model.StoredFile;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
+import holdfast.util.Since;
 import java.util.Optional;
 
 /// An operator's request that concerns one server or the cluster's membership.
@@ -25,7 +27,13 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
   /// Asks for a part of a database snapshot.
   ///
   /// @param after the value of the field `to` in the previous part; absent for the first part
-  record BackupDatabase(RequestHeader header, Optional<String> after) implements ServerAdmin {}
+  /// @param large whether the client accepts a response of up to 1 MiB, instead of an ordinary
+  ///   frame
+  record BackupDatabase(
+      RequestHeader header,
+      Optional<String> after,
+      @Since(Command.VERSION_1_6) @JsonInclude(NON_DEFAULT) boolean large)
+      implements ServerAdmin {}
 
   /// Asks for the piece of a file that begins at the offset `at`.
   ///

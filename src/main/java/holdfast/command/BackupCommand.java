@@ -39,8 +39,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -285,16 +286,22 @@ final class BackupCommand extends ConfiguredCommand {
   /// @param progress receives the percentage
   private static StateFile downloadDatabase(DirectClient link, Path target, LongConsumer progress)
       throws IOException, InterruptedException, StoreException {
-    return BackupFile.write(
-        target.resolveSibling(target.getFileName() + ".part"),
-        target,
-        new Download(link),
-        (bytes, total) -> progress.accept(Math.min(PERCENT, PERCENT * bytes / Math.max(1, total))));
+    try (Download download = new Download(link)) {
+      return BackupFile.write(
+          target.resolveSibling(target.getFileName() + ".part"),
+          target,
+          download,
+          (bytes, total) ->
+              progress.accept(Math.min(PERCENT, PERCENT * bytes / Math.max(1, total))));
+    }
   }
 
   /// Prefetches the next part while the current one is being stored.
-  private static final class Download implements BackupFile.Parts<InterruptedException> {
+  private static final class Download
+      implements BackupFile.Parts<InterruptedException>, AutoCloseable {
     private final DirectClient link;
+    private final ExecutorService thread =
+        Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("download").factory());
     private Optional<Future<SnapshotPart>> next = Optional.empty();
 
     Download(DirectClient link) {
@@ -309,12 +316,16 @@ final class BackupCommand extends ConfiguredCommand {
     }
 
     private Future<SnapshotPart> fetch(Optional<String> after) {
-      ServerAdmin request = new ServerAdmin.BackupDatabase(RequestHeader.PLAIN, after);
-      FutureTask<SnapshotPart> part =
-          new FutureTask<>(
-              () -> link.ask(request, OkPayload.BackupPart.class, PART_TIMEOUT).part());
-      Thread.startVirtualThread(part);
-      return part;
+      ServerAdmin request =
+          new ServerAdmin.BackupDatabase(RequestHeader.PLAIN, after, /* large= */ true);
+      return thread.submit(
+          () -> link.ask(request, OkPayload.BackupPart.class, PART_TIMEOUT).part());
+    }
+
+    /// Does not wait for a pending request, which ends when the link is closed.
+    @Override
+    public void close() {
+      thread.shutdown();
     }
 
     private static SnapshotPart await(Future<SnapshotPart> part)

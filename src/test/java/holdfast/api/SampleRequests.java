@@ -45,6 +45,7 @@ public final class SampleRequests {
             RequestHeader.PLAIN, Optional.of("mute"), Optional.of("theme")));
     requests.add(
         new UserAdmin.ExportAccount(RequestHeader.PLAIN, "bob", none(), Optional.of("mute"), true));
+    requests.add(new ServerAdmin.BackupDatabase(RequestHeader.PLAIN, none(), true));
     requests.add(
         new ImportAdmin.IssueClaim(
             RequestHeader.PLAIN, "bob", "c".repeat(22), Optional.of("bob@example.org")));
@@ -313,8 +314,8 @@ public final class SampleRequests {
         new UserAdmin.ExportAccount(
             header, "bob", Optional.of("i2.3fa9c012.0"), Optional.empty(), false),
         new ServerAdmin.TransferPrimary(header, new ServerId(4_095)),
-        new ServerAdmin.BackupDatabase(header, Optional.empty()),
-        new ServerAdmin.BackupDatabase(header, Optional.of("a 1")),
+        new ServerAdmin.BackupDatabase(header, Optional.empty(), false),
+        new ServerAdmin.BackupDatabase(header, Optional.of("a 1"), false),
         new ServerAdmin.Check(header, none(0)),
         new ServerAdmin.Check(header, Optional.of(12L)),
         new ServerAdmin.Survive(header),

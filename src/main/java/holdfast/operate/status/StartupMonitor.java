@@ -43,6 +43,10 @@ public final class StartupMonitor {
 
   private static final Duration PREPARATION_INTERVAL = Duration.ofMillis(50);
 
+  /// The additional time between two polls while a server receives a snapshot. Frequent polls would
+  /// take CPU time from the copy, and the restart that follows it takes longer than this.
+  private static final Duration COPY_INTERVAL = Duration.ofMillis(400);
+
   private static final int LINES_SHOWN = 5;
 
   private final ServerConfig config;
@@ -182,6 +186,11 @@ public final class StartupMonitor {
       printer.accept("waiting for other machines: " + machines);
     }
     printReason(status);
+    if (waiting.keySet().stream()
+        .flatMap(one -> status.of(one).stream())
+        .anyMatch(one -> one.status().has(ConditionCode.SNAPSHOT_RECEIVING))) {
+      Thread.sleep(COPY_INTERVAL);
+    }
     return Optional.of(status)
         .filter(_ ->
             needsOperator(status).isPresent()

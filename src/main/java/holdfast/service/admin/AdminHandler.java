@@ -201,7 +201,7 @@ public final class AdminHandler {
                   .encodeToString(
                       files.piece(piece.file(), piece.at(), ClientRequest.PIECE_BYTES_MAX)));
       case ServerAdmin.TransferPrimary transfer -> transfer(transfer.serverId());
-      case ServerAdmin.BackupDatabase backup -> backups.part(connection, backup.after());
+      case ServerAdmin.BackupDatabase backup -> backups.part(connection, backup);
       case ServerAdmin.Check check -> check(check);
       case ServerAdmin.ReadSlice slice -> differences.slice(slice);
       case ServerAdmin.AcceptDatabase accept -> differences.accept(accept.serverId());

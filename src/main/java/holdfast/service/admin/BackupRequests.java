@@ -2,6 +2,7 @@ package holdfast.service.admin;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
+import holdfast.api.ServerAdmin;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.node.status.ClusterViews;
 import holdfast.replication.log.SnapshotPart;
@@ -35,7 +36,10 @@ final class BackupRequests {
   private Optional<Backup> current = Optional.empty();
 
   /// The next part, which is read while the previous one is in flight.
-  private Optional<SnapshotPart> readAhead = Optional.empty();
+  private Optional<ReadAhead> readAhead = Optional.empty();
+
+  /// @param bytes the size that was asked for
+  private record ReadAhead(SnapshotPart part, long bytes) {}
 
   private record Backup(ClientConnection connection, SnapshotStore.Source source) {}
 
@@ -45,9 +49,9 @@ final class BackupRequests {
     this.thread = thread;
   }
 
-  /// Returns the part of the connection's backup that follows `after`. Starts a new backup if
-  /// `after` is empty.
-  OkPayload part(ClientConnection connection, Optional<String> after)
+  /// Returns the part of the connection's backup that follows the request's `after`. Starts a new
+  /// backup if that is empty.
+  OkPayload part(ClientConnection connection, ServerAdmin.BackupDatabase request)
       throws RequestRejectedException, InterruptedException {
     if (views.current().clusterId().isEmpty()) {
       throw new RequestRejectedException(
@@ -59,7 +63,7 @@ final class BackupRequests {
       throw RequestRejectedException.shuttingDown();
     }
     return thread.run(() -> {
-      if (after.isEmpty()) {
+      if (request.after().isEmpty()) {
         begin(connection);
       }
       if (!isOwnedBy(connection)) {
@@ -67,25 +71,29 @@ final class BackupRequests {
             ErrorCode.BAD_REQUEST,
             "this connection has no backup to continue; send BACKUP_DATABASE without `after` first");
       }
-      String reached = after.orElse("");
+      String reached = request.after().orElse("");
+      long bytes = request.large() ? Long.MAX_VALUE : SnapshotStore.PART_BYTES;
       SnapshotPart part =
-          readAhead.filter(ahead -> ahead.from().equals(reached)).orElseGet(() -> read(reached));
+          readAhead
+              .filter(ahead -> ahead.part().from().equals(reached) && ahead.bytes() <= bytes)
+              .map(ReadAhead::part)
+              .orElseGet(() -> read(reached, bytes));
       readAhead = Optional.empty();
       if (!part.last()) {
-        thread.post(() -> readAhead(connection, part.to()));
+        thread.post(() -> readAhead(connection, part.to(), bytes));
       }
       return new OkPayload.BackupPart(part);
     });
   }
 
-  private SnapshotPart read(String reached) {
-    return current.orElseThrow().source().next(reached, true).orElseThrow();
+  private SnapshotPart read(String reached, long bytes) {
+    return current.orElseThrow().source().next(reached, true, bytes).orElseThrow();
   }
 
-  private void readAhead(ClientConnection connection, String reached) {
+  private void readAhead(ClientConnection connection, String reached, long bytes) {
     try {
       if (isOwnedBy(connection)) {
-        readAhead = Optional.of(read(reached));
+        readAhead = Optional.of(new ReadAhead(read(reached, bytes), bytes));
       }
     } catch (DiskFailedException | DiskFullException e) {
       log.debug("cannot read ahead; the request for this part will retry the read", e);

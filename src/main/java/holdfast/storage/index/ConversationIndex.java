@@ -5,10 +5,12 @@ import holdfast.chat.model.ExpiredPrefix;
 import holdfast.storage.index.Memtable.Row;
 import holdfast.storage.index.Memtable.Run;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.RawRow;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.Tables;
 import java.nio.ByteBuffer;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -191,16 +193,21 @@ public final class ConversationIndex {
                         .allMarks(
                             "SELECT id, low, high, seq, account, 0, 0, 0, 0 FROM %s WHERE id > ?1")))
         .with(id, Math.min(LOAD_ROWS, tableWeightMax))
-        .list(row ->
-            new Stored(
-                row.getLong(1),
-                new ConversationId(row.getLong(2), row.getLong(3)),
-                row.getLong(4),
-                row.getLong(5),
-                row.getBoolean(6),
-                row.getLong(7),
-                row.getLong(8),
-                row.getBoolean(9)));
+        .list(row -> RawRow.read(row, ConversationIndex::stored));
+  }
+
+  private static Stored stored(RawRow row) throws SQLException {
+    // Only a reply needs its last columns.
+    long replyToSeq = row.integer(8);
+    return new Stored(
+        row.integer(1),
+        new ConversationId(row.integer(2), row.integer(3)),
+        row.integer(4),
+        row.integer(5),
+        row.integer(6) != 0,
+        replyToSeq == 0 ? 0 : row.integer(7),
+        replyToSeq,
+        replyToSeq != 0 && row.integer(9) != 0);
   }
 
   /// Indexes a row at startup. A message normally has the next seq of its conversation. There are

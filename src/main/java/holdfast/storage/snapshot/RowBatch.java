@@ -1,6 +1,8 @@
 package holdfast.storage.snapshot;
 
 import holdfast.storage.sqlite.RawRow;
+import holdfast.storage.sqlite.RawUpdate;
+import holdfast.storage.sqlite.Schema;
 import holdfast.util.Check;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -10,7 +12,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,10 +38,52 @@ final class RowBatch {
 
   /// Receives the groups of a packed batch.
   interface Reader {
-    /// Receives one group.
-    ///
-    /// @param values the values of all rows, concatenated; each is a Long, a String or a byte[]
-    void onGroup(Action action, String table, int columns, List<Object> values);
+    /// Receives one group. It must take all `columns * rows` values, which are in row order.
+    void onGroup(Action action, String table, int columns, int rows, Values values);
+  }
+
+  /// The values of a packed batch that have not been read yet.
+  static final class Values {
+    private final ByteBuffer in;
+
+    private Values(ByteBuffer in) {
+      this.in = in;
+    }
+
+    /// Passes the next `count` values to a statement, as its parameters.
+    void bind(RawUpdate.Parameters parameters, int count) throws SQLException {
+      for (int position = 1; position <= count; position++) {
+        byte type = in.get();
+        switch (type) {
+          case INTEGER -> parameters.setInteger(position, in.getLong());
+          case TEXT -> parameters.setText(position, bytes(in.getInt()));
+          case BLOB -> parameters.setBlob(position, bytes(in.getInt()));
+          default -> parameters.setInteger(position, shortInteger(type - SHORT_INTEGER));
+        }
+      }
+    }
+
+    private long shortInteger(int length) throws SQLException {
+      if (length < 0 || length >= Long.BYTES) {
+        throw new SQLException("a part of the snapshot contains a value of an unknown type");
+      }
+      long value = 0;
+      for (int i = 0; i < length; i++) {
+        value |= Byte.toUnsignedLong(in.get()) << (i * Byte.SIZE);
+      }
+      return value;
+    }
+
+    private byte[] bytes(int length) {
+      byte[] bytes = new byte[length];
+      in.get(bytes);
+      return bytes;
+    }
+
+    /// Reads a name. Names are ASCII, which `writeUTF` does not modify.
+    private String name() {
+      return new String(bytes(in.getShort()), StandardCharsets.US_ASCII);
+    }
   }
 
   /// @param id the id of the command that the row belongs to
@@ -53,9 +96,10 @@ final class RowBatch {
   private static final byte TEXT = 1;
   private static final byte BLOB = 2;
 
-  /// The maximum size of an uncompressed batch. A larger batch is always compressed, so that it
-  /// fits into a network frame.
-  private static final int UNCOMPRESSED_BYTES_MAX = 256 << 10;
+  /// The type `SHORT_INTEGER + n` is a non-negative integer of `n` bytes, from 0 to 7, with the
+  /// lowest byte first. It exists since schema version 6, and makes a short message a third
+  /// smaller.
+  private static final byte SHORT_INTEGER = 16;
 
   /// The number of bytes that are passed to or read from zlib in one call.
   private static final int ZLIB_BUFFER_BYTES = 64 << 10;
@@ -63,6 +107,7 @@ final class RowBatch {
   /// Extra capacity for the group headers and zlib's framing, so that buffers need not grow.
   private static final int OVERHEAD_BYTES = 1 << 10;
 
+  private final boolean hasShortIntegers;
   private final List<Group> groups = new ArrayList<>();
 
   /// The values of all rows, concatenated.
@@ -71,18 +116,19 @@ final class RowBatch {
   /// The offset in `values` of the row that is being added.
   private int rowOffset;
 
+  /// @param schema the schema version of the copy. Its receiver supports that version, and so can
+  ///   read the encoding
+  RowBatch(int schema) {
+    hasShortIntegers = schema >= Schema.VERSION_1_6;
+  }
+
   /// Returns the size of the rows added so far.
   long bytes() {
     return rowOffset;
   }
 
   /// Adds the current row of a result.
-  void add(String table, long id, ResultSet row) throws SQLException {
-    endRow(Action.ADD, table, id, RawRow.read(row, raw -> putValues(table, raw)));
-  }
-
-  /// Appends the values of a row, and returns the number of columns.
-  private int putValues(String table, RawRow row) throws SQLException {
+  void add(String table, long id, RawRow row) throws SQLException {
     int columns = row.columns();
     for (int column = 1; column <= columns; column++) {
       switch (row.type(column)) {
@@ -94,7 +140,7 @@ final class RowBatch {
                 "a row of table %s has a value of the wrong type".formatted(table));
       }
     }
-    return columns;
+    endRow(Action.ADD, table, id, columns);
   }
 
   void add(String table, long id, Object... row) {
@@ -126,7 +172,14 @@ final class RowBatch {
   }
 
   private void putValue(long number) {
-    ensureCapacity(1 + Long.BYTES).put(INTEGER).putLong(number);
+    ByteBuffer out = ensureCapacity(1 + Long.BYTES);
+    int unused = hasShortIntegers ? Long.numberOfLeadingZeros(number) / Byte.SIZE : 0;
+    if (unused == 0) {
+      out.put(INTEGER).putLong(number);
+    } else {
+      out.put((byte) (SHORT_INTEGER + Long.BYTES - unused)).putLong(Long.reverseBytes(number));
+      out.position(out.position() - unused);
+    }
   }
 
   private void putValue(byte type, byte[] content) {
@@ -160,12 +213,12 @@ final class RowBatch {
 
   /// Returns the packed form of this batch.
   ///
-  /// @param compress whether to compress it even if it is small enough to send uncompressed
-  byte[] packed(boolean compress) {
+  /// @param uncompressedBytesMax a larger batch is compressed
+  byte[] packed(long uncompressedBytesMax) {
     ByteArrayOutputStream packed = new ByteArrayOutputStream(rowOffset + OVERHEAD_BYTES);
     try {
       byte[] rows = encoded();
-      boolean isPlain = !compress && rows.length <= UNCOMPRESSED_BYTES_MAX;
+      boolean isPlain = rows.length <= uncompressedBytesMax;
       try (Deflater deflater =
               new Deflater(isPlain ? Deflater.NO_COMPRESSION : Deflater.BEST_SPEED);
           DataOutputStream out =
@@ -179,6 +232,11 @@ final class RowBatch {
     return packed.toByteArray();
   }
 
+  /// Returns the packed form of this batch, compressed.
+  byte[] compressed() {
+    return packed(0);
+  }
+
   private byte[] encoded() throws IOException {
     ByteArrayOutputStream encoded = new ByteArrayOutputStream(rowOffset + OVERHEAD_BYTES);
     DataOutputStream out = new DataOutputStream(encoded);
@@ -187,9 +245,17 @@ final class RowBatch {
       out.writeUTF(group.table());
       out.writeInt(group.columns());
       out.writeInt(group.rows().size());
+      // Write adjacent rows with one call.
+      int start = 0;
+      int end = 0;
       for (Row row : group.rows()) {
-        encoded.write(values.array(), row.offset(), row.length());
+        if (row.offset() != end) {
+          encoded.write(values.array(), start, end - start);
+          start = row.offset();
+        }
+        end = row.offset() + row.length();
       }
+      encoded.write(values.array(), start, end - start);
     }
     return encoded.toByteArray();
   }
@@ -205,17 +271,10 @@ final class RowBatch {
   /// @throws IOException if the checksum does not match, in which case `reader` is not called
   static void read(byte[] packed, Reader reader) throws IOException {
     ByteBuffer in = ByteBuffer.wrap(unpacked(packed));
+    Values values = new Values(in);
     while (in.hasRemaining()) {
-      // Names are ASCII, which `writeUTF` does not modify.
-      Action action = Action.valueOf(text(in, in.getShort()));
-      String table = text(in, in.getShort());
-      int columns = in.getInt();
-      int count = columns * in.getInt();
-      List<Object> values = new ArrayList<>(count);
-      for (int i = 0; i < count; i++) {
-        values.add(value(in));
-      }
-      reader.onGroup(action, table, columns, values);
+      reader.onGroup(
+          Action.valueOf(values.name()), values.name(), in.getInt(), in.getInt(), values);
     }
   }
 
@@ -232,26 +291,5 @@ final class RowBatch {
       }
       return rows;
     }
-  }
-
-  private static Object value(ByteBuffer in) throws IOException {
-    return switch (in.get()) {
-      case INTEGER -> in.getLong();
-      case TEXT -> text(in, in.getInt());
-      case BLOB -> {
-        byte[] blob = new byte[in.getInt()];
-        in.get(blob);
-        yield blob;
-      }
-      default ->
-          throw new IOException("a part of the snapshot contains a value of an unknown type");
-    };
-  }
-
-  private static String text(ByteBuffer in, int length) {
-    int at = in.arrayOffset() + in.position();
-    String text = new String(in.array(), at, length, StandardCharsets.UTF_8);
-    in.position(in.position() + length);
-    return text;
   }
 }

@@ -6,12 +6,11 @@ import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.DiskMonitor;
 import holdfast.storage.sqlite.PageStamp;
-import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.RawUpdate;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
-import holdfast.util.Check;
 import holdfast.util.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,11 +56,14 @@ public final class SnapshotBuilder implements AutoCloseable {
   /// The connection to the copy, or empty if the copy has not begun.
   private Optional<Sqlite> sqlite = Optional.empty();
 
-  private final Map<String, PreparedQuery> statements = new HashMap<>();
+  private final Map<Change, RawUpdate> statements = new HashMap<>();
   private String reached = "";
 
   /// True once the disk space for the whole copy has been checked.
   private boolean isSpaceChecked;
+
+  /// What one execution of a statement does.
+  private record Change(RowBatch.Action action, String table, int columns, int rows) {}
 
   /// Resumes the copy in `file`, or begins a new one there.
   public SnapshotBuilder(Path file, SpareSpace space) throws IOException {
@@ -161,7 +163,7 @@ public final class SnapshotBuilder implements AutoCloseable {
     boolean stored = false;
     try {
       RowBatch.read(part.rows(), this::change);
-      statement("UPDATE progress SET reached = ?").set(1, part.to()).update();
+      copy.query("UPDATE progress SET reached = ?").set(1, part.to()).update();
       copy.run("COMMIT");
       stored = true;
     } finally {
@@ -172,32 +174,26 @@ public final class SnapshotBuilder implements AutoCloseable {
     reached = part.to();
   }
 
-  private void change(RowBatch.Action action, String table, int columns, List<Object> values) {
-    for (int at = 0; at < values.size(); ) {
-      boolean isBulk = action == RowBatch.Action.ADD && values.size() - at >= INSERT_ROWS * columns;
-      int rows = isBulk ? INSERT_ROWS : 1;
-      PreparedQuery statement =
-          statements.computeIfAbsent(
-              action + " " + rows + " " + table,
-              _ -> database().prepare(sql(action, table, columns, rows)));
-      run(statement, values.subList(at, at + rows * columns));
-      at += rows * columns;
+  private void change(
+      RowBatch.Action action, String table, int columns, int rows, RowBatch.Values values) {
+    int bulks = action == RowBatch.Action.ADD ? rows / INSERT_ROWS : 0;
+    run(new Change(action, table, columns, INSERT_ROWS), bulks, values);
+    run(new Change(action, table, columns, 1), rows - bulks * INSERT_ROWS, values);
+  }
+
+  private void run(Change change, int times, RowBatch.Values values) {
+    if (times == 0) {
+      return;
+    }
+    RawUpdate statement =
+        statements.computeIfAbsent(change, _ -> database().prepareRaw(sql(change)));
+    for (int i = 0; i < times; i++) {
+      statement.run(parameters -> values.bind(parameters, change.rows() * change.columns()));
     }
   }
 
-  private static void run(PreparedQuery statement, List<Object> values) {
-    for (int i = 0; i < values.size(); i++) {
-      switch (values.get(i)) {
-        case Long number -> statement.set(i + 1, number);
-        case String text -> statement.set(i + 1, text);
-        case byte[] blob -> statement.set(i + 1, blob);
-        default -> Check.that(false, "unsupported column type %s", values.get(i).getClass());
-      }
-    }
-    statement.update();
-  }
-
-  private String sql(RowBatch.Action action, String table, int columns, int rows) {
+  private String sql(Change change) {
+    String table = change.table();
     // Look up the table's first column. This also checks that the table exists.
     String key =
         database()
@@ -205,22 +201,18 @@ public final class SnapshotBuilder implements AutoCloseable {
             .set(1, table)
             .first(row -> row.getString(1))
             .orElseThrow(() -> new DiskFailedException(file, "table " + table + " is missing"));
-    return switch (action) {
+    return switch (change.action()) {
       case ADD -> {
-        String row = "(" + String.join(", ", Collections.nCopies(columns, "?")) + ")";
+        String row = "(" + String.join(", ", Collections.nCopies(change.columns(), "?")) + ")";
         // With OR FAIL, SQLite needs no journal to undo a partly executed statement. That is safe,
         // because a failure rolls back the whole transaction.
         yield "INSERT OR FAIL INTO %s VALUES %s"
-            .formatted(table, String.join(", ", Collections.nCopies(rows, row)));
+            .formatted(table, String.join(", ", Collections.nCopies(change.rows(), row)));
       }
       case DELETE -> "DELETE FROM %s WHERE %s = ?".formatted(table, key);
       case DELETE_AFTER -> "DELETE FROM %s WHERE %s > ?".formatted(table, key);
       case DELETE_RANGE -> "DELETE FROM %s WHERE %s > ? AND %2$s <= ?".formatted(table, key);
     };
-  }
-
-  private PreparedQuery statement(String sql) {
-    return statements.computeIfAbsent(sql, _ -> database().prepare(sql));
   }
 
   /// Returns the connection to the copy, which must have begun.

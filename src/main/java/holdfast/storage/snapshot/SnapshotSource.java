@@ -13,16 +13,18 @@ import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Pacer;
 import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.RawRow;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.Tables;
 import java.nio.file.Path;
-import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -48,6 +50,14 @@ import java.util.function.Consumer;
 /// `releaseSpace`.
 final class SnapshotSource implements SnapshotStore.Source {
   private static final int CACHE_KIB = 4 * 1024;
+
+  /// The maximum number of steps in a part; see `readStep`. Each part costs a round trip and a
+  /// transaction on both sides, so fewer parts make a copy faster.
+  private static final int STEPS_MAX = 5;
+
+  /// How much a part may exceed the size of its steps without being compressed, in percent of one
+  /// step. With more, a part in base64 could exceed the limits that `SnapshotStore` promises.
+  private static final int SLACK_PERCENT = 45;
 
   /// The size of one chunk of the snapshot's tail (see `Tail`), as a multiple of `partBytes`.
   private static final int CHUNK_TABLES = 2;
@@ -83,11 +93,17 @@ final class SnapshotSource implements SnapshotStore.Source {
   private final Pacer pacer;
   private final CompressionChoice compression = new CompressionChoice();
 
+  /// The results of `rowsOf`, by table.
+  private final Map<String, PreparedQuery> ranges = new HashMap<>();
+
   /// When the last part was returned.
   private long returnedNanos = System.nanoTime();
 
-  /// The target number of bytes that each table contributes to the current snapshot part.
+  /// The target number of bytes that each table contributes to a step of the current part.
   private long partBytes;
+
+  /// The maximum number of steps in the current part.
+  private int steps;
 
   private volatile Optional<Tail> tail = Optional.empty();
 
@@ -131,7 +147,7 @@ final class SnapshotSource implements SnapshotStore.Source {
 
   /// @param term this server's term, which is stored in cursors together with its member key
   /// @param withLog whether the snapshot includes the log up to the last applied command
-  /// @param tableBytes the maximum size of each table's rows in a part; the rows of one command are
+  /// @param tableBytes the maximum size of each table's rows in a step; the rows of one command are
   ///   never split
   SnapshotSource(
       DataDirectory data,
@@ -162,9 +178,14 @@ final class SnapshotSource implements SnapshotStore.Source {
     return Tables.names(Schema.versionOf(sqlite), kinds);
   }
 
-  private static String rowsOf(String table) {
-    return "SELECT * FROM %1$s WHERE %2$s > ? AND %2$s <= ? ORDER BY %2$s"
-        .formatted(table, Tables.keyOf(table));
+  /// Returns the query for a table's rows after one key and up to another.
+  private PreparedQuery rowsOf(String table) {
+    return ranges.computeIfAbsent(
+        table,
+        _ ->
+            sqlite.prepare(
+                "SELECT * FROM %1$s WHERE %2$s > ? AND %2$s <= ? ORDER BY %2$s"
+                    .formatted(table, Tables.keyOf(table))));
   }
 
   @Override
@@ -175,6 +196,7 @@ final class SnapshotSource implements SnapshotStore.Source {
   @Override
   public Optional<SnapshotPart> next(String reached, boolean continues, long wantedBytes) {
     partBytes = Math.min(tableBytes, wantedBytes);
+    steps = Math.clamp(wantedBytes / SnapshotStore.PART_BYTES, 1, STEPS_MAX);
     SnapshotCursor asked = SnapshotCursor.parse(reached);
     SnapshotCursor cursor = continues && asked.withLog() == withLog ? asked : SnapshotCursor.START;
     Optional<Integer> chunk = tail.flatMap(t -> t.after(reached, cursor));
@@ -222,26 +244,23 @@ final class SnapshotSource implements SnapshotStore.Source {
     SnapshotCursor cursor = asked.schema() == schema ? asked : SnapshotCursor.START;
     boolean begins = cursor.equals(SnapshotCursor.START);
     long begunId = begins ? now.id() : cursor.begunId();
-    long copied = EntryId.indexOf(cursor.id());
-    RowBatch rows = new RowBatch();
+    RowBatch rows = new RowBatch(schema);
     // Make the receiver delete its rows after the cursor. It has such rows if an earlier transfer
     // of the tail was interrupted.
-    List<String> appended =
-        tables(Tables.Kind.BY_MESSAGE, Tables.Kind.APPEND_ONLY, Tables.Kind.CLEARED);
-    appended.forEach(table -> rows.deleteAfter(table, cursor.id()));
-    rows.deleteAfter("copied_log", copied);
+    appendedTables().forEach(table -> rows.deleteAfter(table, cursor.id()));
+    rows.deleteAfter("copied_log", EntryId.indexOf(cursor.id()));
     long clearedHere = new ClearedRows(sqlite).prefix().upTo();
     long cleared = ClearedRanges.add(rows, sqlite, cursor, clearedHere);
-    long upTo = now.id();
-    for (String table : appended) {
-      upTo =
-          append(rows, indexed, table, sqlite.query(rowsOf(table)).with(cursor.id(), upTo), upTo);
-    }
-    upTo = resendChanged(rows, indexed, cursor.id(), Math.max(begunId, cursor.id()), upTo);
-    if (withLog) {
-      upTo = appendLog(rows, copied, upTo);
-    }
-    rows.truncateAfter(upTo);
+    long bytesMax = steps * partBytes + partBytes * SLACK_PERCENT / 100;
+    long upTo = cursor.id();
+    int step = 0;
+    do {
+      long end = readStep(rows, indexed, cursor.id(), begunId, upTo, now.id());
+      // Only the first step may exceed the limit, and is then compressed.
+      upTo = (step == 0 || rows.bytes() <= bytesMax) ? end : upTo;
+      rows.truncateAfter(upTo);
+      step++;
+    } while (upTo < now.id() && step < steps && rows.bytes() + rows.bytes() / step <= bytesMax);
     SnapshotCursor to =
         new SnapshotCursor(
             log.memberKey(),
@@ -255,7 +274,8 @@ final class SnapshotSource implements SnapshotStore.Source {
             0,
             cleared);
     if (upTo < now.id() || cleared < clearedHere) {
-      return Optional.of(compress -> part(reached, to, begins, false, rows.packed(compress)));
+      return Optional.of(
+          compress -> part(reached, to, begins, false, rows.packed(compress ? 0 : bytesMax)));
     }
     LogPosition position = SnapshotState.of(sqlite).position();
     SnapshotTail chunks = new SnapshotTail(directory, space);
@@ -264,6 +284,27 @@ final class SnapshotSource implements SnapshotStore.Source {
     tail = Optional.of(made);
     addSmallTables(chunks, rows, log.summary(position.index()));
     return Optional.of(_ -> chunk(made, 0, reached));
+  }
+
+  /// Returns the tables whose rows are sent in the order of the commands.
+  private List<String> appendedTables() {
+    return tables(Tables.Kind.BY_MESSAGE, Tables.Kind.APPEND_ONLY, Tables.Kind.CLEARED);
+  }
+
+  /// Adds the changes of the commands after the id `after`, until one table has contributed
+  /// `partBytes`. Returns the id up to which they are complete; later ones must be removed. Reading
+  /// in steps limits how many rows of the other tables are read in vain.
+  ///
+  /// @param sent earlier parts had the messages up to this id
+  /// @param begunId see [SnapshotCursor]
+  private long readStep(
+      RowBatch rows, IndexRows indexed, long sent, long begunId, long after, long appliedId) {
+    long upTo = appliedId;
+    for (String table : appendedTables()) {
+      upTo = append(rows, indexed, table, rowsOf(table).with(after, upTo), upTo);
+    }
+    upTo = resendChanged(rows, indexed, sent, Math.max(begunId, after), upTo);
+    return withLog ? appendLog(rows, EntryId.indexOf(after), upTo) : upTo;
   }
 
   /// Returns the number from which the chunks of a new tail are counted. An earlier tail of the
@@ -281,30 +322,32 @@ final class SnapshotSource implements SnapshotStore.Source {
     long enough = rows.bytes() + partBytes;
     long[] last = {NO_KEY};
     boolean[] cut = {false};
-    query.visit(row -> {
-      long id = row.getLong(1);
-      cut[0] = id != last[0] && rows.bytes() > enough;
-      if (!cut[0]) {
-        last[0] = id;
-        add(rows, indexed, table, id, row);
-      }
-      return !cut[0];
-    });
+    RawRow.Reader<Boolean> adder =
+        row -> {
+          long id = row.integer(1);
+          cut[0] = id != last[0] && rows.bytes() > enough;
+          if (!cut[0]) {
+            last[0] = id;
+            add(rows, indexed, table, id, row);
+          }
+          return !cut[0];
+        };
+    query.visit(row -> RawRow.read(row, adder));
     return cut[0] ? last[0] : upTo;
   }
 
   /// Adds `row` to the batch. A row of the table `message` is verified against the index first.
   ///
   /// @param id the id of the command that created or changed the row
-  private void add(RowBatch rows, IndexRows indexed, String table, long id, ResultSet row)
+  private void add(RowBatch rows, IndexRows indexed, String table, long id, RawRow row)
       throws SQLException {
     if (table.equals("message")) {
       verifier.verify(
           indexed,
-          row.getLong(1),
-          row.getLong(LOW_COLUMN),
-          row.getLong(HIGH_COLUMN),
-          row.getLong(SEQ_COLUMN));
+          row.integer(1),
+          row.integer(LOW_COLUMN),
+          row.integer(HIGH_COLUMN),
+          row.integer(SEQ_COLUMN));
     }
     rows.add(table, id, row);
   }
@@ -368,7 +411,7 @@ final class SnapshotSource implements SnapshotStore.Source {
           .query("SELECT * FROM " + table + " WHERE " + Tables.keyOf(table) + " = ?")
           .with(id)
           .visit(row -> {
-            add(rows, indexed, table, change, row);
+            RawRow.accept(row, raw -> add(rows, indexed, table, change, raw));
             return true;
           });
     }
@@ -384,17 +427,17 @@ final class SnapshotSource implements SnapshotStore.Source {
           sqlite
               .query("SELECT * FROM " + table)
               .visit(row -> {
-                rows[0].add(table, 0, row);
+                RawRow.accept(row, raw -> rows[0].add(table, 0, raw));
                 if (rows[0].bytes() > CHUNK_TABLES * partBytes) {
-                  chunks.add(rows[0].packed(true));
-                  rows[0] = new RowBatch();
+                  chunks.add(rows[0].compressed());
+                  rows[0] = new RowBatch(Schema.versionOf(sqlite));
                 }
                 return true;
               });
         });
     rows[0].deleteAfter("copied_summary", NO_KEY);
     rows[0].add("copied_summary", 0, 1, summary.encode());
-    chunks.add(rows[0].packed(true));
+    chunks.add(rows[0].compressed());
   }
 
   private SnapshotPart chunk(Tail of, int number, String reached) {

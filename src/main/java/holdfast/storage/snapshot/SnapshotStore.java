@@ -12,6 +12,9 @@ import java.util.Optional;
 ///
 /// All methods may throw DiskFullException and DiskFailedException, which affect only the snapshot.
 public interface SnapshotStore {
+  /// The size of an ordinary part. It is small enough for a frame of the client protocol.
+  long PART_BYTES = 128 << 10;
+
   /// Reads this server's applied state in parts. Not thread-safe.
   interface Source extends AutoCloseable {
     /// Returns the next part for a receiver whose cursor is `reached`, or empty if the receiver is
@@ -20,12 +23,13 @@ public interface SnapshotStore {
     ///
     /// @param continues whether the receiver's rows match this server's history; if not, the
     ///   snapshot starts over
-    /// @param bytes the approximate size of the part before compression
+    /// @param bytes the approximate size of the part before compression. Even the largest part is
+    ///   below 1 MiB in base64
     Optional<SnapshotPart> next(String reached, boolean continues, long bytes);
 
-    /// Returns the next part, with the maximum size.
+    /// Returns the next part, with the ordinary size.
     default Optional<SnapshotPart> next(String reached, boolean continues) {
-      return next(reached, continues, Long.MAX_VALUE);
+      return next(reached, continues, PART_BYTES);
     }
 
     /// Returns the position of the snapshot, once its last part has been read. The receiver will

@@ -19,11 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// The [SnapshotStore] of a data directory.
 public final class Snapshots implements SnapshotStore {
-  /// The maximum size of each table's rows in a part.
-  private static final long TABLE_BYTES_MAX = 128 << 10;
-
   final SpareSpace space; // tests replace how it is measured
-  long tableBytes = TABLE_BYTES_MAX; // tests lower it
+  long tableBytes = PART_BYTES; // tests lower it
 
   private final DataDirectory data;
   private final SnapshotFiles files;

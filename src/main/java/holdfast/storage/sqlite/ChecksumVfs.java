@@ -29,7 +29,7 @@ import org.sqlite.core.NativeDB;
 /// not match its stamp with `SQLITE_CORRUPT`. It wraps SQLite's own VFS for a database and its
 /// write-ahead log, and rejects a database without stamps with [#NO_STAMPS].
 ///
-/// This is the only code that reaches below sqlite-jdbc's API. The driver exports no function of
+/// This is the only code that reaches into SQLite's own memory. The driver exports no function of
 /// SQLite, so `register` takes the connection's private pointer, and finds the list of VFSs in the
 /// first field of `struct sqlite3`. The other structures are public: sqlite.org/c3ref/vfs.html and
 /// io_methods.html. Use it only after [PageChecksums] has tested it.

@@ -31,6 +31,11 @@ public final class RawRow {
     T read(RawRow row) throws SQLException;
   }
 
+  /// Uses a row. It must not keep the row, which refers to native memory.
+  public interface Consumer {
+    void accept(RawRow row) throws SQLException;
+  }
+
   private RawRow(DB db, long statement) {
     this.db = db;
     this.statement = statement;
@@ -40,6 +45,12 @@ public final class RawRow {
   public static <T> T read(ResultSet result, Reader<T> reader) throws SQLException {
     return ((CoreStatement) result.getStatement())
         .pointer.safeRun((db, statement) -> reader.read(new RawRow(db, statement)));
+  }
+
+  /// Passes the current row of `result` to `consumer`.
+  public static void accept(ResultSet result, Consumer consumer) throws SQLException {
+    ((CoreStatement) result.getStatement())
+        .pointer.safeRunConsume((db, statement) -> consumer.accept(new RawRow(db, statement)));
   }
 
   /// Returns an exception for a row that is corrupt although SQLite can read it.

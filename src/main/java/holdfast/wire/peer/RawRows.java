@@ -4,7 +4,6 @@ import holdfast.api.ErrorCode;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.wire.FrameException;
-import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 
 /// Encodes SNAPSHOT_ROWS with the rows as raw bytes, because base64 would make them a third larger.
@@ -50,22 +49,28 @@ final class RawRows {
     byte[] head =
         PeerCodec.encode(
             self, new PeerFrame.SnapshotRows(frame.term(), withRows(frame.part(), NO_ROWS)));
-    ByteArrayOutputStream line =
-        new ByteArrayOutputStream(head.length + rows.length + rows.length / 50 + 2);
-    line.write(DELIMITER);
-    // Omit the newline.
-    line.write(head, 0, head.length - 1);
-    line.write(DELIMITER);
+    byte[] line = new byte[head.length + 2 * rows.length + 2];
+    line[0] = DELIMITER;
+    System.arraycopy(head, 0, line, 1, head.length);
+    // Replace the newline.
+    line[head.length] = DELIMITER;
+    int end = escape(rows, line, head.length + 1);
+    line[end] = '\n';
+    return Arrays.copyOf(line, end + 1);
+  }
+
+  /// Writes `rows` into `line` from the offset `start`, and returns the offset after them.
+  private static int escape(byte[] rows, byte[] line, int start) {
+    int end = start;
     for (byte value : rows) {
       if (isEscaped(value)) {
-        line.write(ESCAPE);
-        line.write(value ^ ESCAPE_MASK);
+        line[end++] = ESCAPE;
+        line[end++] = (byte) (value ^ ESCAPE_MASK);
       } else {
-        line.write(value);
+        line[end++] = value;
       }
     }
-    line.write('\n');
-    return line.toByteArray();
+    return end;
   }
 
   static PeerCodec.PeerReceived decode(byte[] line) throws FrameException {
@@ -74,24 +79,39 @@ final class RawRows {
     if (!(head.frame() instanceof PeerFrame.SnapshotRows frame)) {
       throw invalidFrame();
     }
-    byte[] rows = new byte[line.length - end - 1];
+    return new PeerCodec.PeerReceived(
+        head.from(),
+        new PeerFrame.SnapshotRows(frame.term(), withRows(frame.part(), unescaped(line, end + 1))),
+        head.decoded());
+  }
+
+  private static byte[] unescaped(byte[] line, int start) throws FrameException {
+    byte[] rows = new byte[line.length - start];
     int length = 0;
-    for (int i = end + 1; i < line.length; i++) {
-      byte value = line[i];
-      if (value == ESCAPE) {
-        i++;
-        value = i < line.length ? (byte) (line[i] ^ ESCAPE_MASK) : 0;
+    for (int at = start; at < line.length; ) {
+      int escape = nextEscape(line, at);
+      System.arraycopy(line, at, rows, length, escape - at);
+      length += escape - at;
+      if (escape < line.length) {
+        byte value = escape + 1 < line.length ? (byte) (line[escape + 1] ^ ESCAPE_MASK) : 0;
         if (!isEscaped(value)) {
           throw invalidFrame();
         }
+        rows[length++] = value;
       }
-      rows[length++] = value;
+      at = escape + 2;
     }
-    return new PeerCodec.PeerReceived(
-        head.from(),
-        new PeerFrame.SnapshotRows(
-            frame.term(), withRows(frame.part(), Arrays.copyOf(rows, length))),
-        head.decoded());
+    return Arrays.copyOf(rows, length);
+  }
+
+  /// Returns the offset of the next `ESCAPE`, or the length of the line.
+  private static int nextEscape(byte[] line, int start) {
+    for (int at = start; at < line.length; at++) {
+      if (line[at] == ESCAPE) {
+        return at;
+      }
+    }
+    return line.length;
   }
 
   private static FrameException invalidFrame() {

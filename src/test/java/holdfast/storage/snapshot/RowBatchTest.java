@@ -5,13 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.DiskFullException;
+import holdfast.storage.sqlite.RawRow;
+import holdfast.storage.sqlite.RawUpdate;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 import java.util.zip.InflaterInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,12 +36,16 @@ final class RowBatchTest {
   @TempDir Path temp;
 
   private RowBatch batchOf(String values) {
-    RowBatch batch = new RowBatch();
+    return batchOf(Schema.VERSION_1_5, values);
+  }
+
+  private RowBatch batchOf(int schema, String values) {
+    RowBatch batch = new RowBatch(schema);
     try (Sqlite sqlite = Sqlite.open(temp.resolve("rows.db"), 64)) {
       sqlite
           .query("SELECT " + values)
           .visit(row -> {
-            batch.add("message", 1, row);
+            RawRow.accept(row, raw -> batch.add("message", 1, raw));
             return true;
           });
     }
@@ -51,29 +62,115 @@ final class RowBatchTest {
   @Test
   void bothFormsInflateToTheBytesOfTheFirstVersion() throws IOException {
     String expected = inflated(HexFormat.of().parseHex(PACKED_BY_1_0_0));
-    assertEquals(expected, inflated(batchOf(ROW).packed(true)));
-    assertEquals(expected, inflated(batchOf(ROW).packed(false)));
+    assertEquals(expected, inflated(batchOf(ROW).compressed()));
+    assertEquals(expected, inflated(batchOf(ROW).packed(Long.MAX_VALUE)));
+  }
+
+  /// Inserts the rows of each group into a table, and returns the groups and the stored values.
+  private List<Object> stored(byte[] packed) throws IOException {
+    List<Object> read = new ArrayList<>();
+    try (Sqlite sqlite = Sqlite.open(temp.resolve("stored.db"), 64, "synchronous=OFF")) {
+      sqlite.run("BEGIN");
+      RowBatch.read(
+          packed,
+          (action, table, columns, rows, values) -> {
+            read.add(action + " " + table + " " + columns);
+            sqlite.run("CREATE TABLE stored(value)");
+            RawUpdate insert =
+                sqlite.prepareRaw(
+                    "INSERT INTO stored VALUES "
+                        + String.join(", ", Collections.nCopies(columns, "(?)")));
+            for (int row = 0; row < rows; row++) {
+              insert.run(parameters -> values.bind(parameters, columns));
+            }
+            read.addAll(
+                sqlite
+                    .query("SELECT value FROM stored ORDER BY rowid")
+                    .list(row -> comparable(row.getObject(1))));
+            sqlite.run("DROP TABLE stored");
+          });
+    }
+    return read;
+  }
+
+  private static Object comparable(Object value) {
+    return switch (value) {
+      case byte[] blob -> "x" + HexFormat.of().formatHex(blob);
+      case Integer number -> number.longValue();
+      default -> value;
+    };
   }
 
   @Test
   void aPartOfTheFirstVersionIsRead() throws IOException {
-    List<Object> read = new ArrayList<>();
-    RowBatch.read(
-        HexFormat.of().parseHex(PACKED_BY_1_0_0),
-        (action, table, columns, values) -> {
-          read.add(action + " " + table + " " + columns);
-          values.forEach(value ->
-              read.add(
-                  value instanceof byte[] blob ? "x" + HexFormat.of().formatHex(blob) : value));
-        });
     assertEquals(
         List.of("ADD message 5", -7L, "grü\0😀", "", "x00ff", "x", "DELETE_AFTER mark 1", 5L),
-        read);
+        stored(HexFormat.of().parseHex(PACKED_BY_1_0_0)));
   }
 
   @Test
-  void aBatchThatCouldExceedAFrameIsAlwaysCompressed() {
-    assertTrue(batchOf("zeroblob(1000000)").packed(false).length < 100_000);
+  void sinceSchemaVersion6AnIntegerLosesItsLeadingZeros() throws IOException {
+    String bytes =
+        inflated(batchOf(Schema.VERSION_1_6, "0, 255, 258, (1 << 56) - 1, 1 << 56").compressed());
+    assertTrue(
+        bytes.contains("10" + "11ff" + "120201" + "17ffffffffffffff" + "000100000000000000"),
+        bytes);
+  }
+
+  /// The values often repeat, so a parameter keeps its value, or gets it back after another type.
+  @Test
+  void randomRowsAreStoredAsTheyWereAddedUpToTheLastCommand() throws IOException {
+    for (int seed = 0; seed < 8; seed++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      RowBatch batch = new RowBatch(seed % 2 == 0 ? Schema.VERSION_1_5 : Schema.VERSION_1_6);
+      List<Object> expected = new ArrayList<>(List.of("ADD message 2"));
+      for (int row = 0; row < 2_000; row++) {
+        long id = random.nextInt(10);
+        Object first = randomValue(random);
+        Object second = randomValue(random);
+        batch.add("message", id, first, second);
+        if (id <= 7) {
+          expected.addAll(List.of(comparable(first), comparable(second)));
+        }
+      }
+      batch.truncateAfter(7);
+      assertEquals(
+          expected,
+          stored(batch.packed(random.nextBoolean() ? 0 : Long.MAX_VALUE)),
+          "seed " + seed);
+    }
+  }
+
+  private static Object randomValue(RandomGenerator random) {
+    return switch (random.nextInt(5)) {
+      case 0 -> "ü".repeat(random.nextInt(3));
+      case 1 -> new byte[random.nextInt(3)];
+      case 2 -> Long.valueOf(random.nextLong() >>> random.nextInt(Long.SIZE));
+      default -> Long.valueOf(random.nextLong(-1, 2));
+    };
+  }
+
+  @Test
+  void aStatementCanBeUsedAgainAfterAFullDisk() {
+    try (Sqlite sqlite = Sqlite.open(temp.resolve("full.db"), 64, "max_page_count=4")) {
+      sqlite.run("CREATE TABLE stored(number, content)");
+      RawUpdate insert = sqlite.prepareRaw("INSERT INTO stored VALUES (?, ?)");
+      RawUpdate.Binder row =
+          parameters -> {
+            parameters.setInteger(1, 7);
+            parameters.setBlob(2, new byte[100_000]);
+          };
+      assertThrows(DiskFullException.class, () -> insert.run(row));
+      sqlite.run("PRAGMA max_page_count=100");
+      insert.run(row);
+      assertEquals(100_007, sqlite.number("SELECT sum(number + length(content)) FROM stored"));
+    }
+  }
+
+  @Test
+  void aBatchAboveTheLimitIsCompressed() {
+    assertTrue(batchOf("zeroblob(1000000)").packed(1_000_000).length < 100_000);
+    assertTrue(batchOf("zeroblob(1000000)").packed(1_001_000).length > 1_000_000);
   }
 
   @Test

@@ -11,6 +11,7 @@ import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
+import holdfast.client.DirectClient;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.DatabaseCheck;
@@ -26,6 +27,7 @@ import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.storage.sqlite.Tables;
 import holdfast.util.Cases;
+import holdfast.wire.ClientCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,7 +157,10 @@ final class SnapshotStreamTest {
         if (random.nextInt(20) == 0) {
           receiver.snapshots().pause();
         }
-        Optional<SnapshotPart> part = sender.source.next(receiver.snapshots().reached(), true);
+        // Every third part has several steps.
+        long bytes = SnapshotStore.PART_BYTES * (random.nextInt(3) == 0 ? random.nextInt(2, 6) : 1);
+        Optional<SnapshotPart> part =
+            sender.source.next(receiver.snapshots().reached(), true, bytes);
         if (part.isEmpty() || random.nextInt(10) == 0) {
           // This sender is behind the other one, or the part was lost.
           continue;
@@ -288,6 +293,45 @@ final class SnapshotStreamTest {
       }
       assertEquals(
           new LogPosition(StoreFixture.TERM, 2), receiver.snapshots().prepare(Optional.empty()));
+    }
+  }
+
+  /// The texts are random, so that compressing gains little.
+  @Test
+  void aPartFitsIntoItsFrameInBase64() throws Exception {
+    try (StoreFixture source = new StoreFixture(temp.resolve("source"), SETTINGS)) {
+      source.write(TimelineServer.register("alice", "r"));
+      RandomGenerator random = new SplittableRandom(1);
+      List<Command> sends = new ArrayList<>();
+      for (int i = 0; i < 1_200; i++) {
+        StringBuilder text = new StringBuilder();
+        random.ints(random.nextInt(1, 4_000), '!', '~').forEach(text::appendCodePoint);
+        sends.add(
+            TestCommands.send(
+                1,
+                TimelineServer.request(1, "s" + i),
+                ConversationId.direct(1, 1),
+                text.toString(),
+                Optional.empty()));
+      }
+      source.write(sends);
+      int ordinary = largestPartInBase64(source.store, SnapshotStore.PART_BYTES);
+      int large = largestPartInBase64(source.store, Long.MAX_VALUE);
+      assertTrue(ordinary < ClientCodec.LINE_BYTES_MAX - 1_000, ordinary + " bytes");
+      assertTrue(large < DirectClient.LINE_BYTES_MAX - 1_000, large + " bytes");
+      assertTrue(large > 3 * ordinary, large + " and " + ordinary + " bytes");
+    }
+  }
+
+  private static int largestPartInBase64(SqliteStore store, long wantedBytes) {
+    try (SnapshotStore.Source source = store.snapshots().source(1, false)) {
+      SnapshotPart part = source.next("", true, wantedBytes).orElseThrow();
+      int largest = part.rows().length;
+      while (!part.last()) {
+        part = source.next(part.to(), true, wantedBytes).orElseThrow();
+        largest = Math.max(largest, part.rows().length);
+      }
+      return Math.ceilDiv(largest, 3) * 4;
     }
   }
 
