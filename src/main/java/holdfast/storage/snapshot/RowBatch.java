@@ -1,7 +1,7 @@
 package holdfast.storage.snapshot;
 
+import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.RawRow;
-import holdfast.storage.sqlite.RawUpdate;
 import holdfast.storage.sqlite.Schema;
 import holdfast.util.Check;
 import java.io.ByteArrayInputStream;
@@ -39,7 +39,8 @@ final class RowBatch {
   /// Receives the groups of a packed batch.
   interface Reader {
     /// Receives one group. It must take all `columns * rows` values, which are in row order.
-    void onGroup(Action action, String table, int columns, int rows, Values values);
+    void onGroup(Action action, String table, int columns, int rows, Values values)
+        throws IOException;
   }
 
   /// The values of a packed batch that have not been read yet.
@@ -51,27 +52,33 @@ final class RowBatch {
     }
 
     /// Passes the next `count` values to a statement, as its parameters.
-    void bind(RawUpdate.Parameters parameters, int count) throws SQLException {
+    void bind(PreparedQuery statement, int count) throws IOException {
       for (int position = 1; position <= count; position++) {
         byte type = in.get();
         switch (type) {
-          case INTEGER -> parameters.setInteger(position, in.getLong());
-          case TEXT -> parameters.setText(position, bytes(in.getInt()));
-          case BLOB -> parameters.setBlob(position, bytes(in.getInt()));
-          default -> parameters.setInteger(position, shortInteger(type - SHORT_INTEGER));
+          case INTEGER -> statement.set(position, in.getLong());
+          case TEXT -> statement.set(position, text(in.getInt()));
+          case BLOB -> statement.set(position, bytes(in.getInt()));
+          default -> statement.set(position, shortInteger(type - SHORT_INTEGER));
         }
       }
     }
 
-    private long shortInteger(int length) throws SQLException {
+    private long shortInteger(int length) throws IOException {
       if (length < 0 || length >= Long.BYTES) {
-        throw new SQLException("a part of the snapshot contains a value of an unknown type");
+        throw new IOException("a part of the snapshot contains a value of an unknown type");
       }
       long value = 0;
       for (int i = 0; i < length; i++) {
         value |= Byte.toUnsignedLong(in.get()) << (i * Byte.SIZE);
       }
       return value;
+    }
+
+    private String text(int length) {
+      int at = in.arrayOffset() + in.position();
+      in.position(in.position() + length);
+      return new String(in.array(), at, length, StandardCharsets.UTF_8);
     }
 
     private byte[] bytes(int length) {

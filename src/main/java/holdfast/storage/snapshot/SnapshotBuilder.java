@@ -6,7 +6,7 @@ import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.DiskMonitor;
 import holdfast.storage.sqlite.PageStamp;
-import holdfast.storage.sqlite.RawUpdate;
+import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
@@ -56,7 +56,7 @@ public final class SnapshotBuilder implements AutoCloseable {
   /// The connection to the copy, or empty if the copy has not begun.
   private Optional<Sqlite> sqlite = Optional.empty();
 
-  private final Map<Change, RawUpdate> statements = new HashMap<>();
+  private final Map<Change, PreparedQuery> statements = new HashMap<>();
   private String reached = "";
 
   /// True once the disk space for the whole copy has been checked.
@@ -175,20 +175,22 @@ public final class SnapshotBuilder implements AutoCloseable {
   }
 
   private void change(
-      RowBatch.Action action, String table, int columns, int rows, RowBatch.Values values) {
+      RowBatch.Action action, String table, int columns, int rows, RowBatch.Values values)
+      throws IOException {
     int bulks = action == RowBatch.Action.ADD ? rows / INSERT_ROWS : 0;
     run(new Change(action, table, columns, INSERT_ROWS), bulks, values);
     run(new Change(action, table, columns, 1), rows - bulks * INSERT_ROWS, values);
   }
 
-  private void run(Change change, int times, RowBatch.Values values) {
+  private void run(Change change, int times, RowBatch.Values values) throws IOException {
     if (times == 0) {
       return;
     }
-    RawUpdate statement =
-        statements.computeIfAbsent(change, _ -> database().prepareRaw(sql(change)));
+    PreparedQuery statement =
+        statements.computeIfAbsent(change, _ -> database().prepare(sql(change)));
     for (int i = 0; i < times; i++) {
-      statement.run(parameters -> values.bind(parameters, change.rows() * change.columns()));
+      values.bind(statement, change.rows() * change.columns());
+      statement.update();
     }
   }
 

@@ -267,15 +267,6 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  /// Prepares a [RawUpdate] that the caller keeps. It is closed with the connection.
-  public RawUpdate prepareRaw(String sql) {
-    try {
-      return new RawUpdate(file, connection.prepareStatement(sql));
-    } catch (SQLException e) {
-      throw failure(file, e);
-    }
-  }
-
   /// Runs a statement once and ignores its result.
   public void run(String sql) {
     try (Statement statement = connection.createStatement()) {

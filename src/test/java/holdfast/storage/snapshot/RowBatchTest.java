@@ -5,9 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.storage.sqlite.DiskFailedException;
-import holdfast.storage.sqlite.DiskFullException;
+import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.RawRow;
-import holdfast.storage.sqlite.RawUpdate;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.io.ByteArrayInputStream;
@@ -76,12 +75,13 @@ final class RowBatchTest {
           (action, table, columns, rows, values) -> {
             read.add(action + " " + table + " " + columns);
             sqlite.run("CREATE TABLE stored(value)");
-            RawUpdate insert =
-                sqlite.prepareRaw(
+            PreparedQuery insert =
+                sqlite.prepare(
                     "INSERT INTO stored VALUES "
                         + String.join(", ", Collections.nCopies(columns, "(?)")));
             for (int row = 0; row < rows; row++) {
-              insert.run(parameters -> values.bind(parameters, columns));
+              values.bind(insert, columns);
+              insert.update();
             }
             read.addAll(
                 sqlite
@@ -117,7 +117,6 @@ final class RowBatchTest {
         bytes);
   }
 
-  /// The values often repeat, so a parameter keeps its value, or gets it back after another type.
   @Test
   void randomRowsAreStoredAsTheyWereAddedUpToTheLastCommand() throws IOException {
     for (int seed = 0; seed < 8; seed++) {
@@ -148,23 +147,6 @@ final class RowBatchTest {
       case 2 -> Long.valueOf(random.nextLong() >>> random.nextInt(Long.SIZE));
       default -> Long.valueOf(random.nextLong(-1, 2));
     };
-  }
-
-  @Test
-  void aStatementCanBeUsedAgainAfterAFullDisk() {
-    try (Sqlite sqlite = Sqlite.open(temp.resolve("full.db"), 64, "max_page_count=4")) {
-      sqlite.run("CREATE TABLE stored(number, content)");
-      RawUpdate insert = sqlite.prepareRaw("INSERT INTO stored VALUES (?, ?)");
-      RawUpdate.Binder row =
-          parameters -> {
-            parameters.setInteger(1, 7);
-            parameters.setBlob(2, new byte[100_000]);
-          };
-      assertThrows(DiskFullException.class, () -> insert.run(row));
-      sqlite.run("PRAGMA max_page_count=100");
-      insert.run(row);
-      assertEquals(100_007, sqlite.number("SELECT sum(number + length(content)) FROM stored"));
-    }
   }
 
   @Test
