@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Imports a generated Mattermost export of MESSAGES (500,000) into three servers, and compares the time with that of
-# `bench --outstanding 64`. The launcher limits the tool's heap to 240 MiB.
+# Imports a generated Mattermost export of MESSAGES (500,000) into three servers, and compares the rate with that of
+# `bench --outstanding 64`. Then times `export` and `restore` of a backup. The tool's heap is 240 MiB.
 #   test-scripts/import-speed.sh [MESSAGES] [--kills N]
 #     --kills N   instead kills the tool and the primary N times, and verifies the result
 set -euo pipefail
@@ -46,12 +46,26 @@ for round in $(seq "$kills"); do
   holdfast up > /dev/null
 done
 
-begun=$SECONDS
+now_ms() { echo $((${EPOCHREALTIME//[!0-9]/} / 1000)); }
+report() {
+  local ms=$(($(now_ms) - begun))
+  echo "$1: $messages messages in $((ms / 1000)).$((ms % 1000 / 100)) s, $((messages * 1000 / ms)) per second"
+}
+
+begun=$(now_ms)
 "${import[@]}" | tee "$work_dir/result.txt"
 grep -Eq "^messages +$messages +$messages\$" "$work_dir/result.txt"
 if [ "$kills" -gt 0 ]; then
   holdfast check
 else
-  echo "import: $messages messages in $((SECONDS - begun)) s; the aim is at least a third of this rate:"
+  report import
+  holdfast backup "$work_dir/backup" > /dev/null
   holdfast bench --outstanding 64
+  holdfast down > /dev/null
+  begun=$(now_ms)
+  holdfast export --backup "$work_dir/backup" "$work_dir/exported" > /dev/null
+  report export
+  begun=$(now_ms)
+  holdfast restore "$work_dir/backup" --yes > /dev/null
+  report restore
 fi

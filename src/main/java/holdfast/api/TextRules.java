@@ -8,14 +8,18 @@ final class TextRules {
   /// unpaired surrogates.
   static void checkText(String field, String text, int min, int max) {
     checkLength(field, text, min, max);
+    boolean hasSurrogates = false;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
+      hasSurrogates |= Character.isSurrogate(c);
       if (Character.isISOControl(c) && c != '\n' && c != '\t') {
         throw new InvalidRequestException(
             "`" + field + "` contains a control character other than tab or newline");
       }
     }
-    checkSurrogates(field, text);
+    if (hasSurrogates) {
+      checkSurrogates(field, text);
+    }
   }
 
   /// Validates single-line text: it must have no control characters and no unpaired surrogates.

@@ -126,6 +126,7 @@ public final class Importer implements Closeable {
                       archive.path()));
       new MattermostReader(archive, workspace).read(lines);
     }
+    workspace.finishAdding();
     archive.forEachUnused(name ->
         workspace.skipped.add(
             name.endsWith(".json") || name.endsWith(".jsonl")
@@ -336,7 +337,7 @@ public final class Importer implements Closeable {
   /// Imports everything that is not in the cluster yet, verifies it by reading it back, and unlocks
   /// the conversations.
   ///
-  /// @param onSent receives the number of messages in each batch
+  /// @param onSent receives the number of messages in each batch, on another thread
   public Result write(LongConsumer onSent) throws IOException, InterruptedException {
     // `#general` comes first: if a user has just written there, the import fails without a trace.
     create(Room.GENERAL::equals);
@@ -347,9 +348,10 @@ public final class Importer implements Closeable {
     }
     create(name -> !name.equals(Room.GENERAL));
     if (messagesLeft > 0) {
-      MessageSender sender = new MessageSender(cluster, plan.source, files, onSent);
-      new MessagePass(workspace, plan, files).run(sender);
-      sender.flush();
+      try (MessageSender sender = new MessageSender(cluster, plan.source, files, onSent)) {
+        new MessagePass(workspace, plan, files).run(sender);
+        sender.flush();
+      }
     }
     Tally total = Tally.NONE;
     List<String> differing = new ArrayList<>();

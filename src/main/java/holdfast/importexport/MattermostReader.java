@@ -393,8 +393,12 @@ final class MattermostReader {
   }
 
   private String markup(Channel channel, String text) {
+    String plain = isOwn ? text : Texts.withEmoji(withPlainLinks(text));
+    if (plain.indexOf('@') < 0 && plain.indexOf('~') < 0 && plain.indexOf('#') < 0) {
+      return plain;
+    }
     return Texts.inProse(
-        isOwn ? text : Texts.withEmoji(withPlainLinks(text)),
+        plain,
         prose ->
             Texts.replace(
                 MENTION, prose, it -> mention(channel.team, it.group(1).charAt(0), it.group(2))));

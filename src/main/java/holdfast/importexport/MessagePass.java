@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 
 /// One pass that converts the posts of all channels into numbered messages, oldest first. Every
@@ -34,6 +35,8 @@ final class MessagePass {
   /// The number of characters reserved for `[file not imported: NAME]` placeholders in each message
   /// that has files.
   private static final int PLACEHOLDERS_CHARACTERS_MAX = 1_600;
+
+  private static final Pattern SEPARATOR = Pattern.compile("\\p{Z}");
 
   private static final long TIME_MS_MAX = 1L << 52;
 
@@ -191,7 +194,7 @@ final class MessagePass {
       String emoji = reaction.emoji();
       boolean fits =
           emoji.equals(Texts.line(emoji, EMOJI_CHARACTERS_MAX))
-              && !emoji.matches(".*\\p{Z}.*")
+              && !SEPARATOR.matcher(emoji).find()
               && ImportAdmin.isVisible(emoji);
       if (fits && (kinds.size() < EMOJI_KINDS_MAX || kinds.contains(emoji))) {
         kinds.add(emoji);

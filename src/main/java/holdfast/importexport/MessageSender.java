@@ -11,14 +11,15 @@ import holdfast.client.ResumableUpload;
 import holdfast.importexport.Workspace.FileRef;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 
 /// Sends the messages that the cluster does not have yet, one batch at a time. The files of a batch
-/// are uploaded first.
-final class MessageSender implements MessagePass.Visitor {
+/// are uploaded first. A second thread sends each batch while the caller fills the next one, so the
+/// caller must not use the `Cluster` until the sender is closed.
+final class MessageSender implements MessagePass.Visitor, AutoCloseable {
   /// The maximum estimated size of a batch, in bytes. A message that exceeds this limit is sent in
   /// a batch of its own, and still fits into one request.
   private static final int BATCH_BYTES_MAX = 192 << 10;
@@ -38,11 +39,17 @@ final class MessageSender implements MessagePass.Visitor {
   private final long source;
   private final ExportFiles files;
   private final LongConsumer onSent;
-  private final Map<ImportedMessage, List<FileRef>> batch = new LinkedHashMap<>();
-  private Map<Long, ImportItem> items;
+  private final TaskPipeline sending = new TaskPipeline("import-sender");
+  private List<Outgoing> batch = new ArrayList<>();
   private long batchBytes;
 
-  /// @param onSent called with the number of messages after each batch
+  /// What the cluster had at the start, or after the last rejection. The sending thread updates it.
+  private volatile Map<Long, ImportItem> items;
+
+  /// A message, and the source of each of its files.
+  private record Outgoing(ImportedMessage message, List<FileRef> origins) {}
+
+  /// @param onSent called with the number of messages after each batch, on the sending thread
   MessageSender(Cluster cluster, long source, ExportFiles files, LongConsumer onSent)
       throws IOException, InterruptedException {
     this.cluster = cluster;
@@ -59,7 +66,7 @@ final class MessageSender implements MessagePass.Visitor {
 
   @Override
   public void visit(ImportedMessage message, List<FileRef> origins, int notDownloaded)
-      throws IOException, InterruptedException {
+      throws IOException {
     if (isStored(message)) {
       return;
     }
@@ -69,37 +76,52 @@ final class MessageSender implements MessagePass.Visitor {
             + (long) REACTION_BYTES_MAX * message.reactions().size()
             + (long) FILE_BYTES_MAX * origins.size();
     if (batch.size() == ImportAdmin.BATCH_MAX || batchBytes + bytes > BATCH_BYTES_MAX) {
-      flush();
+      submit();
     }
-    batch.put(message, origins);
+    batch.add(new Outgoing(message, origins));
     batchBytes += bytes;
   }
 
-  /// Sends the current batch, and returns once the cluster has stored it.
-  void flush() throws IOException, InterruptedException {
-    int count = batch.size();
-    for (int attempt = 1; !batch.isEmpty(); attempt++) {
+  /// Sends the last batch, and returns once the cluster has stored all messages.
+  void flush() throws IOException {
+    submit();
+    sending.await();
+  }
+
+  private void submit() throws IOException {
+    List<Outgoing> full = batch;
+    batch = new ArrayList<>();
+    batchBytes = 0;
+    sending.submit(() -> {
+      send(full);
+      onSent.accept(full.size());
+    });
+  }
+
+  private void send(List<Outgoing> messages) throws IOException, InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      List<Outgoing> missing = messages.stream().filter(it -> !isStored(it.message())).toList();
+      if (missing.isEmpty()) {
+        return;
+      }
       try {
-        for (Map.Entry<ImportedMessage, List<FileRef>> entry : batch.entrySet()) {
-          for (int i = 0; i < entry.getValue().size(); i++) {
-            upload(
-                entry.getKey().sender(),
-                entry.getKey().files().get(i).file(),
-                entry.getValue().get(i));
+        for (Outgoing outgoing : missing) {
+          ImportedMessage message = outgoing.message();
+          for (int i = 0; i < outgoing.origins().size(); i++) {
+            upload(message.sender(), message.files().get(i).file(), outgoing.origins().get(i));
           }
         }
-        cluster.write(new ImportAdmin.ImportMessages(PLAIN, List.copyOf(batch.keySet())));
-        batch.clear();
+        cluster.write(
+            new ImportAdmin.ImportMessages(
+                PLAIN, missing.stream().map(Outgoing::message).toList()));
+        return;
       } catch (ChatException.Rejected e) {
         if (attempt == ATTEMPTS_MAX) {
           throw e;
         }
         items = cluster.status(source).items();
-        batch.keySet().removeIf(this::isStored);
       }
     }
-    batchBytes = 0;
-    onSent.accept(count);
   }
 
   /// Uploads a file and waits until a quorum stores it.
@@ -116,5 +138,10 @@ final class MessageSender implements MessagePass.Visitor {
       throw new ImportException(
           "the file %s changed during the import; run the command again", file.name());
     }
+  }
+
+  @Override
+  public void close() {
+    sending.close();
   }
 }

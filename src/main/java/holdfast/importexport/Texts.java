@@ -28,7 +28,6 @@ final class Texts {
       Pattern.compile(":([a-z0-9_+-]++(?:::skin-tone-[2-6])?+):");
   private static final Pattern REFERENCE =
       Pattern.compile("\\x02([@#])([^\\x02\\x03\\x1f]*+)\\x1f([^\\x02\\x03]*+)\\x03");
-  private static final Pattern NOT_TEXT = Pattern.compile("[\\p{Cc}\\p{Cs}&&[^\\n\\t]]");
   private static final Pattern SPACES = Pattern.compile("[\\p{Cc}\\p{Cs}\\s]+");
   private static final Pattern NOT_IN_FILE_NAME =
       Pattern.compile("[/\\\\\\u202a-\\u202e\\u2066-\\u2069]");
@@ -60,7 +59,24 @@ final class Texts {
                         .apply(found.group(1).charAt(0), found.group(2))
                         .filter(name -> !name.equalsIgnoreCase(found.group(3)))
                         .orElse(found.group(3)));
-    return NOT_TEXT.matcher(resolved).replaceAll("");
+    return withoutControls(resolved);
+  }
+
+  /// Removes unpaired surrogates, and control characters other than tab and newline.
+  private static String withoutControls(String text) {
+    StringBuilder kept = new StringBuilder();
+    int from = 0;
+    for (int at = 0; at < text.length(); ) {
+      int c = text.codePointAt(at);
+      int next = at + Character.charCount(c);
+      if ((Character.isISOControl(c) && c != '\n' && c != '\t')
+          || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
+        kept.append(text, from, at);
+        from = next;
+      }
+      at = next;
+    }
+    return from == 0 ? text : kept.append(text, from, text.length()).toString();
   }
 
   /// Returns the positions of the characters that are inside inline code or a code block.
@@ -81,7 +97,9 @@ final class Texts {
 
   /// Applies `convert` to the parts of `text` that are neither code nor links.
   static String inProse(String text, UnaryOperator<String> convert) {
-    return outside(NOT_PROSE, text, convert);
+    // Searching with the pattern costs far more than this check, and most texts are plain prose.
+    boolean isProse = text.indexOf('`') < 0 && !text.contains("://");
+    return isProse ? convert.apply(text) : outside(NOT_PROSE, text, convert);
   }
 
   private static String outside(Pattern kept, String text, UnaryOperator<String> convert) {

@@ -2,6 +2,7 @@ package holdfast.importexport;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import holdfast.api.ImportAdmin;
 import holdfast.api.NameSyntax;
 import holdfast.chat.model.Digest;
@@ -26,6 +27,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The content of an export, independent of its format. People and channels are kept in memory.
@@ -43,9 +46,12 @@ final class Workspace implements Closeable {
   private static final int CACHE_KIB = 32 << 10;
   private static final int PAGE_POSTS = 200;
 
-  /// The maximum size of a page of posts read from the temporary file. The post that crosses this
-  /// limit is still included.
+  /// The maximum size of a page of posts read from or written to the temporary file. The post that
+  /// crosses this limit is still included.
   private static final int PAGE_BYTES_MAX = 1 << 20;
+
+  private static final ObjectReader POST_READER = JsonMapper.shared().readerFor(Post.class);
+  private static final ObjectWriter POST_WRITER = JsonMapper.shared().writerFor(Post.class);
 
   private static final int BOT_NAME_CHARACTERS_MAX = 24;
 
@@ -107,6 +113,16 @@ final class Workspace implements Closeable {
       TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis() + CLOCK_SKEW_MS_MAX);
   private long postsDigest;
   private long bytesSinceDiskCheck;
+
+  /// Writes pages of posts while the export is read. Its thread owns `sorted` and `duplicates`
+  /// until [#finishAdding].
+  private final TaskPipeline storing = new TaskPipeline("import-sorter");
+
+  private final Findings duplicates = new Findings();
+  private List<Unstored> unstored = new ArrayList<>();
+  private long unstoredBytes;
+
+  private record Unstored(Post post, byte[] json, String location) {}
 
   /// @param handle the username in the export
   /// @param avatar the image, if the export has or links one
@@ -205,6 +221,7 @@ final class Workspace implements Closeable {
   /// @param parent the key of its thread's root, or an empty string if it is not a reply
   /// @param edited the time of the last edit in milliseconds since the epoch, or 0 if it was never
   ///   edited
+  @JsonFormat(shape = JsonFormat.Shape.ARRAY)
   record Post(
       String channel,
       String key,
@@ -217,6 +234,7 @@ final class Workspace implements Closeable {
       List<Reaction> reactions,
       List<FileRef> files) {}
 
+  @JsonFormat(shape = JsonFormat.Shape.ARRAY)
   record Reaction(String emoji, String person) {}
 
   /// A file that a post or profile refers to.
@@ -394,10 +412,32 @@ final class Workspace implements Closeable {
     if (!channel.isListed) {
       addMember(channel, post.sender(), false);
     }
-    byte[] json = JsonMapper.shared().writeValueAsBytes(post);
+    byte[] json = POST_WRITER.writeValueAsBytes(post);
     checkDisk(json.length);
+    unstored.add(new Unstored(post, json, location));
+    unstoredBytes += json.length;
+    if (unstored.size() == PAGE_POSTS || unstoredBytes >= PAGE_BYTES_MAX) {
+      storePage();
+    }
+  }
+
+  /// Waits until all added posts are stored. Call it once, after the last [#add].
+  void finishAdding() throws IOException {
+    storePage();
+    storing.await();
+    skipped.addAll(duplicates);
+  }
+
+  private void storePage() throws IOException {
+    List<Unstored> page = unstored;
+    unstored = new ArrayList<>();
+    unstoredBytes = 0;
+    storing.submit(() -> page.forEach(row -> insert(row.post(), row.json(), row.location())));
+  }
+
+  private void insert(Post post, byte[] json, String location) {
     if (store("INSERT OR IGNORE INTO post VALUES (?1, ?2, ?3, ?4, ?5)", post, json) == 0) {
-      skipped.add("duplicate messages (same channel and time)", location);
+      duplicates.add("duplicate messages (same channel and time)", location);
       store(
           "UPDATE post SET edited = ?4, json = ?5 WHERE channel = ?1 AND key = ?2 AND edited < ?4",
           post,
@@ -467,7 +507,7 @@ final class Workspace implements Closeable {
             return bytes.addAndGet(page.getLast().json().length) < PAGE_BYTES_MAX;
           });
       for (Row row : page) {
-        visitor.visit(JsonMapper.shared().readValue(row.json(), Post.class));
+        visitor.visit(POST_READER.readValue(row.json()));
       }
     }
   }
@@ -497,6 +537,7 @@ final class Workspace implements Closeable {
 
   @Override
   public void close() throws IOException {
+    storing.close();
     sorted.run("COMMIT");
     sorted.close();
     Files.deleteIfExists(file);

@@ -3,6 +3,7 @@ package holdfast.node;
 import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.service.RequestRejectedException;
+import holdfast.chat.ChatState;
 import holdfast.chat.Command;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Webhook;
@@ -25,6 +26,7 @@ import holdfast.util.ProcessEnd;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.Peers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -32,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /// Runs the replica thread. Other threads can use the objects owned by the replica thread only by
 /// queueing tasks here. Each task receives the `ReplicaDriver` and the `SessionRegistry`. Tasks run
@@ -49,6 +52,7 @@ public final class ReplicaExecutor {
 
   private final ReplicaDriver driver;
   private final SessionRegistry sessions;
+  private final SqliteStore store;
   private final TaskQueue tasks = new TaskQueue();
   private final ReplicaLoop loop;
   private final Thread thread;
@@ -58,12 +62,12 @@ public final class ReplicaExecutor {
 
   ReplicaExecutor(
       NodeSettings settings, SqliteStore store, Peers peers, Clients clients, Host host) {
+    this.store = store;
     this.sessions =
         new SessionRegistry(settings.self(), store, peers, clients, task -> tasks.add(task, 0));
     this.loop = new ReplicaLoop(settings, store, peers, sessions, host, tasks::runUntil);
     this.driver = loop.driver();
-    this.thread =
-        ProcessEnd.criticalThread("replica").unstarted(() -> runUntilCorruption(store, host));
+    this.thread = ProcessEnd.criticalThread("replica").unstarted(() -> runUntilCorruption(host));
   }
 
   // ---- tasks
@@ -86,6 +90,13 @@ public final class ReplicaExecutor {
   public <T> T call(BiFunction<ReplicaDriver, SessionRegistry, T> task)
       throws RequestRejectedException, InterruptedException {
     return tasks.call(Quota.charged(() -> task.apply(driver, sessions)), RESPONSE_GRACE);
+  }
+
+  /// Runs a short `query` on the applied state, which it must not change. Unlike `Reads.run`, this
+  /// does not commit the open SQL transaction, which is costly between the batches of an import.
+  public <T> T lookUp(Function<ChatState, T> query)
+      throws RequestRejectedException, InterruptedException {
+    return call((_, _) -> query.apply(store.chat()));
   }
 
   /// Queues a task that must not be lost. The task is accepted even if the queue is full, so the
@@ -148,28 +159,7 @@ public final class ReplicaExecutor {
       Quota.Scope slot = connection.awaitWriteSlot(bytes).orElseThrow(this::stalled);
       long arrivedNanos = System.nanoTime() - elapsedNanos;
       Runnable task =
-          () -> {
-            Optional<LocalClient> client = sessions.find(connection);
-            // Like a login, a webhook may have been revoked during the wait.
-            if (client.isEmpty() || sessions.isRevokedPost(command)) {
-              slot.close();
-              reply.failed(
-                  client.isEmpty()
-                      ? RequestRejectedException.closed()
-                      : new RequestRejectedException(ErrorCode.BAD_CREDENTIALS, Webhook.NOT_VALID));
-              return;
-            }
-            client.get().onSubmit(command);
-            WriteReply tracked =
-                client
-                    .get()
-                    .track(key, reply, isUnapplied -> release(key, slot, reply, isUnapplied));
-            driver
-                .pendingWrites()
-                .submit(
-                    client.get().writes(),
-                    new PendingWrite(key, body, ack, isRetryable, tracked, arrivedNanos));
-          };
+          () -> begin(connection, command, body, ack, isRetryable, reply, slot, arrivedNanos);
       try {
         if (key.login().isPresent() && connection.epoch() != epoch) {
           // The login ended during the wait. Its writes would only fill the log with rejections.
@@ -183,6 +173,74 @@ public final class ReplicaExecutor {
     } catch (RequestRejectedException e) {
       failEarly(connection, Optional.of(key.requestId()).filter(_ -> isRetryable), reply, e);
     }
+  }
+
+  /// Submits writes that the replica thread takes in one step, so that they share one fsync and one
+  /// message to each backup. Other clients' writes wait for all of them. Unless this method throws,
+  /// each reply gets a result.
+  ///
+  /// @param replies one for each command
+  public void submitAll(
+      ClientConnection connection, List<Command.Write> commands, List<? extends WriteReply> replies)
+      throws RequestRejectedException {
+    if (commands.isEmpty()) {
+      return;
+    }
+    List<byte[]> bodies = commands.stream().map(CommandCodec::body).toList();
+    int bytes = bodies.stream().mapToInt(body -> body.length).sum();
+    Quota.Scope slot = connection.awaitWriteSlot(bytes).orElseThrow(this::stalled);
+    long arrivedNanos = System.nanoTime();
+    Runnable task =
+        () -> {
+          for (int i = 0; i < commands.size(); i++) {
+            begin(
+                connection,
+                commands.get(i),
+                bodies.get(i),
+                AckLevel.MAJORITY,
+                false,
+                replies.get(i),
+                i == commands.size() - 1 ? slot : () -> {},
+                arrivedNanos);
+          }
+        };
+    try {
+      tasks.offer(task, bytes);
+    } catch (RequestRejectedException e) {
+      slot.close();
+      throw e;
+    }
+  }
+
+  /// Passes a write to `PendingWrites`, and closes `slot` when it ends. Runs on the replica thread.
+  private void begin(
+      ClientConnection connection,
+      Command.Write command,
+      byte[] body,
+      AckLevel ack,
+      boolean isRetryable,
+      WriteReply reply,
+      Quota.Scope slot,
+      long arrivedNanos) {
+    RequestKey key = command.request();
+    Optional<LocalClient> client = sessions.find(connection);
+    // Like a login, a webhook may have been revoked during the wait.
+    if (client.isEmpty() || sessions.isRevokedPost(command)) {
+      slot.close();
+      reply.failed(
+          client.isEmpty()
+              ? RequestRejectedException.closed()
+              : new RequestRejectedException(ErrorCode.BAD_CREDENTIALS, Webhook.NOT_VALID));
+      return;
+    }
+    client.get().onSubmit(command);
+    WriteReply tracked =
+        client.get().track(key, reply, isUnapplied -> release(key, slot, reply, isUnapplied));
+    driver
+        .pendingWrites()
+        .submit(
+            client.get().writes(),
+            new PendingWrite(key, body, ack, isRetryable, tracked, arrivedNanos));
   }
 
   private RequestRejectedException stalled() {
@@ -304,7 +362,7 @@ public final class ReplicaExecutor {
 
   /// Runs the event loop. If the loop fails because of a corrupt file that can be discarded,
   /// restarts the server without that file.
-  private void runUntilCorruption(SqliteStore store, Host host) {
+  private void runUntilCorruption(Host host) {
     try {
       runLoop(store.reads());
     } catch (RuntimeException e) {

@@ -224,6 +224,9 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     if (type == Command.Send.class) {
       return MessageCodecs.readCommand(parser);
     }
+    if (type == Command.ImportMessage.class) {
+      return MessageCodecs.readImported(parser);
+    }
     if (type == Command.Found.class) {
       BootstrapFields fields = Json.bind(BootstrapFields.class, parser);
       byte[] tokenKey =

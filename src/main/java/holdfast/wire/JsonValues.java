@@ -54,6 +54,8 @@ public final class JsonValues {
                       "account",
                       "digest",
                       "room",
+                      "seq",
+                      "original_time",
                       "direct")
                   .map(Named::fromString)
                   .toList(),

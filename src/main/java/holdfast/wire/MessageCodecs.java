@@ -16,7 +16,8 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 
 /// Hand-written streaming codecs for the records that are needed for every chat message: the SEND
-/// request, its command, its response and the MESSAGE event.
+/// request, its command, its response and the MESSAGE event. The command of an imported message has
+/// a decoder, too.
 ///
 /// These records bypass data binding, so any component that is added to them must also be added
 /// here. `MessageCodecsTest` checks this. The response and the event have no streaming decoder,
@@ -106,6 +107,51 @@ final class MessageCodecs {
         Optional.ofNullable(replyTo),
         Optional.ofNullable(audience),
         Optional.ofNullable(seen));
+  }
+
+  static Command.ImportMessage readImported(JsonParser parser) {
+    CommandFields common = new CommandFields();
+    Long time = null;
+    Long seq = null;
+    String text = null;
+    Long replyTo = null;
+    long edited = 0;
+    long originalTime = 0;
+    boolean deleted = false;
+    boolean notice = false;
+    boolean broadcast = false;
+    List<Command.ImportedReaction> reactions = List.of();
+    List<Attachment> files = List.of();
+    while (JsonValues.nextField(parser)) {
+      switch (parser.currentName()) {
+        case "time" -> time = JsonValues.count(parser);
+        case "seq" -> seq = JsonValues.count(parser);
+        case "text" -> text = JsonValues.string(parser);
+        case "reply_to" -> replyTo = JsonValues.count(parser);
+        case "edited" -> edited = JsonValues.count(parser);
+        case "original_time" -> originalTime = JsonValues.count(parser);
+        case "deleted" -> deleted = JsonValues.bool(parser);
+        case "notice" -> notice = JsonValues.bool(parser);
+        case "broadcast" -> broadcast = JsonValues.bool(parser);
+        case "reactions" -> reactions = records(Command.ImportedReaction.class, parser);
+        case "files" -> files = records(Attachment.class, parser);
+        default -> common.read(parser);
+      }
+    }
+    return new Command.ImportMessage(
+        required("time", time),
+        common.request(),
+        common.conversation(),
+        required("seq", seq),
+        required("text", text),
+        Optional.ofNullable(replyTo),
+        edited,
+        deleted,
+        notice,
+        reactions,
+        files,
+        originalTime,
+        broadcast);
   }
 
   /// Reads an audience. This avoids data binding for speed, because replies and messages with

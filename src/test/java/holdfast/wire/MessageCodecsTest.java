@@ -54,6 +54,13 @@ final class MessageCodecsTest {
     }
   }
 
+  @Test
+  void everyComponentOfAnImportedMessageSurvivesARoundTrip() throws Exception {
+    for (Command.ImportMessage message : samples(Command.ImportMessage.class)) {
+      assertEquals(message, CommandCodec.decode(new CommandCodec().commandOf(message)));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(classes = {OkPayload.Sent.class, ServerEvent.Message.class})
   void everyComponentOfAResponseOrEventSurvivesARoundTrip(Class<?> type) throws Exception {

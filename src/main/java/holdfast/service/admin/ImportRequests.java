@@ -9,8 +9,8 @@ import holdfast.api.ImportAdmin.ImportedMessage;
 import holdfast.api.ImportAdmin.ImportedReaction;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
-import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.service.RequestRejectedException;
+import holdfast.chat.ChatState;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Handles the requests of an import. Thread-safe; blocks the calling virtual thread.
@@ -98,7 +99,7 @@ final class ImportRequests {
       case ImportAdmin.ImportDirect direct -> log(connection, List.of(command(direct)));
       case ImportAdmin.ImportMessages batch -> log(connection, commands(batch));
       case ImportAdmin.ImportMembers members -> log(connection, commands(members));
-      case ImportAdmin.EndImport end -> log(connection, commands(end));
+      case ImportAdmin.EndImport end -> end(connection, end);
       case ImportAdmin.IssueClaim claim -> log(connection, List.of(command(claim)));
     };
   }
@@ -346,9 +347,8 @@ final class ImportRequests {
         .toList();
   }
 
-  /// Returns the commands that end the import of a conversation. The list starts with commands that
-  /// mark the conversation as read for those who were in it before.
-  private List<Command.Write> commands(ImportAdmin.EndImport request)
+  /// Ends the import of a conversation, after marking it as read for those who were in it before.
+  private OkPayload end(ClientConnection connection, ImportAdmin.EndImport request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     List<Command.Write> marks =
@@ -360,30 +360,24 @@ final class ImportRequests {
                 .toList());
     Command.Write end =
         new Command.EndImport(UNSTAMPED, key(), request.item(), request.pins(), request.abandon());
-    return Stream.concat(marks.stream(), Stream.of(end)).toList();
+    log(connection, marks);
+    return log(connection, List.of(end));
   }
 
   private Command.Write member(ConversationId conversation, long account, boolean isOwner) {
     return new Command.ImportMember(UNSTAMPED, key(), conversation, account, isOwner);
   }
 
-  /// Submits the commands in order, without waiting between them, and then waits until this server
-  /// has applied them. The exception is an `EndImport`, which is submitted only after the earlier
-  /// commands have succeeded.
+  /// Submits the commands in order, one batch at a time, and waits until this server has applied
+  /// them.
   private OkPayload log(ClientConnection connection, List<Command.Write> commands)
       throws RequestRejectedException, InterruptedException {
-    List<WriteFuture> pending = new ArrayList<>();
-    for (Command.Write command : commands) {
-      if (command instanceof Command.EndImport) {
-        await(pending);
-      }
-      WriteFuture future = new WriteFuture();
-      replicaExecutor.submit(
-          connection, command, AckLevel.MAJORITY, false, future, System.nanoTime());
-
-      pending.add(future);
+    for (List<Command.Write> batch :
+        commands.stream().gather(Gatherers.windowFixed(ImportAdmin.BATCH_MAX)).toList()) {
+      List<WriteFuture> pending = Stream.generate(WriteFuture::new).limit(batch.size()).toList();
+      replicaExecutor.submitAll(connection, batch, pending);
+      await(pending);
     }
-    await(pending);
     return new OkPayload.Empty();
   }
 
@@ -392,6 +386,8 @@ final class ImportRequests {
   /// adding that user.
   private static void await(List<WriteFuture> pending)
       throws RequestRejectedException, InterruptedException {
+    // The last write ends last. Waiting for it first saves a wake-up for each of the others.
+    var _ = pending.getLast().await();
     for (WriteFuture future : pending) {
       if (future.await().outcome() instanceof Outcome.Rejected rejected
           && rejected.code() != RejectionCode.LIMIT) {
@@ -419,7 +415,11 @@ final class ImportRequests {
       throws RequestRejectedException, InterruptedException {
     return findAll(
         items,
-        (rows, item) -> rows.conversation(item).map(one -> new Target(one, rows.lastSeq(one))),
+        (state, item) ->
+            state
+                .importItem(item)
+                .flatMap(ImportItem::conversation)
+                .map(one -> new Target(one, state.lastSeq(one))),
         ErrorCode.NO_SUCH_ROOM,
         "the import was abandoned, or has not begun: there is no conversation for item ");
   }
@@ -432,31 +432,29 @@ final class ImportRequests {
       throws RequestRejectedException, InterruptedException {
     return findAll(
         usernames,
-        (rows, name) -> rows.rows().accountNamed(name).map(Account::id),
+        (state, name) -> state.accountNamed(name).map(Account::id),
         ErrorCode.NO_SUCH_USER,
         "no account is named ");
   }
 
-  /// Looks up all keys in one database read. If a key is not found, rejects the request with the
-  /// error `code`. The error message is the text `missing` followed by the key.
+  /// Looks up all keys in one task on the replica thread. If a key is not found, rejects the
+  /// request with the error `code`. The error message is the text `missing` followed by the key.
   private <K, V> Map<K, V> findAll(
-      Set<K> keys, BiFunction<ImportReads, K, Optional<V>> find, ErrorCode code, String missing)
+      Set<K> keys, BiFunction<ChatState, K, Optional<V>> find, ErrorCode code, String missing)
       throws RequestRejectedException, InterruptedException {
-    Map<K, V> found =
-        consistency.confirmed(
-            () ->
-                reads.run(view -> {
-                  Map<K, V> values = new HashMap<>();
-                  keys.forEach(
-                      key -> find.apply(view.imports(), key).ifPresent(v -> values.put(key, v)));
-                  return values;
-                }),
-            values -> values.size() < keys.size());
-    for (K key : keys) {
-      if (!found.containsKey(key)) {
-        throw new RequestRejectedException(code, missing + key);
+    return consistency.confirmed(() -> {
+      Map<K, V> found =
+          replicaExecutor.lookUp(state -> {
+            Map<K, V> values = new HashMap<>();
+            keys.forEach(key -> find.apply(state, key).ifPresent(value -> values.put(key, value)));
+            return values;
+          });
+      for (K key : keys) {
+        if (!found.containsKey(key)) {
+          throw new RequestRejectedException(code, missing + key);
+        }
       }
-    }
-    return found;
+      return found;
+    });
   }
 }

@@ -11,8 +11,10 @@ import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// The queries used by an import. They all run in the same read transaction.
 public final class ImportReads {
@@ -60,11 +62,6 @@ public final class ImportReads {
     return main.query("SELECT DISTINCT source FROM import_item ORDER BY source LIMIT ?")
         .with(limit)
         .list(row -> row.getLong(1));
-  }
-
-  /// Returns the conversation into which an item was imported.
-  public Optional<ConversationId> conversation(long item) {
-    return items.item(item).flatMap(ImportItem::conversation);
   }
 
   /// Returns the conversation into which an item is being imported, or empty if that import is not
@@ -131,12 +128,21 @@ public final class ImportReads {
     MessageRows reactions = new MessageRows(main);
     long seq = after;
     long weight = 0;
-    for (long id : index.ids(conversation, after + 1, Math.min(last, lastSeq(conversation)))) {
+    List<Long> ids = index.ids(conversation, after + 1, Math.min(last, lastSeq(conversation)));
+    // Most messages have no reactions, so one query saves one for each of them.
+    Set<Long> reacted =
+        new HashSet<>(
+            main.query(
+                    "SELECT value FROM json_each(?) WHERE EXISTS (SELECT 1 FROM reaction WHERE message = value)")
+                .set(1, ids.toString())
+                .list(row -> row.getLong(1)));
+    for (long id : ids) {
       Optional<Message> message = messages.indexed(conversation, ++seq, id);
       if (message.isEmpty() || weight > PAGE_WEIGHT_MAX) {
         break;
       }
-      found.add(new Reacted(message.get(), reactions.reactions(id)));
+      found.add(
+          new Reacted(message.get(), reacted.contains(id) ? reactions.reactions(id) : List.of()));
       weight += message.get().text().length() + found.getLast().reactions().size();
     }
     return found;
