@@ -42,6 +42,7 @@ final class Chat {
   private final Withdrawals withdrawals;
   private final Outbox outbox;
   private final Activity activity;
+  private final SenderMarks senderMarks;
   private final Pager pager;
   private final Navigator navigator;
   private final Input input;
@@ -63,7 +64,10 @@ final class Chat {
     questions = new Questions(ui, lastSent);
     conversations =
         new Conversations(ui, requests, preferences, names, selection, this::onDiscarded);
-    var printer = new MessagePrinter(ui, requests, preferences, names, conversations, replyGuard);
+    senderMarks = new SenderMarks(ui, requests);
+    var printer =
+        new MessagePrinter(
+            ui, requests, preferences, names, conversations, replyGuard, senderMarks);
     var search = new Search(ui, requests, printer, replyGuard);
     withdrawals = new Withdrawals(ui, lock, requests);
     outbox =
@@ -288,6 +292,7 @@ final class Chat {
         case Notice.Connected(var found) -> {
           connection.onConnected(found.serverId());
           outbox.onConnected();
+          senderMarks.onConnected();
           // The events that were missed follow, and the settings decide how they are shown.
           var _ = requests.awaitBriefly(ui.isScript() ? Requests.DONE : preferences.load());
         }
@@ -327,14 +332,16 @@ final class Chat {
         case ServerEvent.Preference(var name, var value) when !ui.isScript() ->
             preferences.onStored(name, value);
         case ServerEvent.Expired(var name, var seq, _) -> conversations.onExpired(name, seq);
-        case ServerEvent.Renamed(var old, var name, _) -> conversations.onRenamed(old, name);
+        case ServerEvent.Renamed(var old, var name, _) when !old.equals(name) ->
+            conversations.onRenamed(old, name);
+        case ServerEvent.Profile profile -> senderMarks.onProfile(profile.username());
         case ServerEvent.Room room -> roomEvents.onRoom(room);
         case ServerEvent.Announcement(var text, var time, _) -> {
           ui.info("Announcement, " + ui.dates().dayAndTime(time) + ": " + text);
-          ui.screen().alert("Announcement: " + text);
+          ui.alert("Announcement: " + text);
         }
         case ServerEvent.Presence _,
-            ServerEvent.Profile _,
+            ServerEvent.Renamed _,
             ServerEvent.Read _,
             ServerEvent.Seen _,
             ServerEvent.CaughtUp _,

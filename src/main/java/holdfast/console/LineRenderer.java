@@ -70,7 +70,7 @@ final class LineRenderer {
     } else {
       head.styled(colour(sender), "@" + sender);
     }
-    head.append(": ");
+    head.styled(DIM, message.mark()).append(": ");
     return beside(head.toAttributedString(), TerminalSanitizer.text(message.text()));
   }
 

@@ -329,9 +329,11 @@ final class LoginDialog {
 
   private void delete(String password) {
     try {
-      List<String> affected = OwnIntegrations.describe(client, name);
-      affected.forEach(output::info);
-      if (!affected.isEmpty() && screen.echoes() && !isStillWanted()) {
+      List<OkPayload.HandOverItem> affected = OwnHandOver.load(client, name);
+      affected.forEach(item -> output.info(OwnHandOver.describe(item)));
+      if (affected.stream().anyMatch(item -> !item.shared())
+          && screen.echoes()
+          && !isStillWanted()) {
         output.info("Cancelled: nothing was deleted.");
         return;
       }

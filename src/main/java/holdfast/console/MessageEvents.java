@@ -100,7 +100,7 @@ record MessageEvents(
     }
     if (!preferences.isQuiet()) {
       String where = isRoom ? event.sender() + " in " + event.conversation() : event.conversation();
-      ui.screen().alert(where + ": " + event.text());
+      ui.alert(where + ": " + event.text());
     }
   }
 

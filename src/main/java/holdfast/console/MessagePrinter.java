@@ -25,7 +25,8 @@ record MessagePrinter(
     Preferences preferences,
     KnownNames names,
     Conversations conversations,
-    ReplyGuard replyGuard) {
+    ReplyGuard replyGuard,
+    SenderMarks senderMarks) {
   /// Maximum width of an excerpt from another conversation, in columns.
   private static final int EXCERPT_COLUMNS = 160;
 
@@ -66,8 +67,7 @@ record MessagePrinter(
     if (message.sender().equals(ui.me()) && name.equals(conversations.current())) {
       conversations.publishNewestOwn();
     }
-    Function<String, PrintedMessage> printed =
-        text -> new PrintedMessage(name, message.sender(), text, message.time());
+    CompletableFuture<String> text;
     if (ui.isTerminal()) {
       // A thread's root is printed with its number.
       message.thread().ifPresent(_ -> replyGuard.onNumbersShown(name));
@@ -75,19 +75,39 @@ record MessagePrinter(
           Conversation.quotedSeq(message, inThread)
               .map(seq -> parent(name, seq))
               .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
-      var text = parent.thenApply(found -> Conversation.decoratedText(message, found, inThread));
-      var _ = ui.reserve(text.thenApply(printed), ui.me(), here, asked);
+      text = parent.thenApply(found -> Conversation.decoratedText(message, found, inThread));
     } else {
-      ui.message(printed.apply(Conversation.text(message)), ui.me(), here, asked);
+      text = CompletableFuture.completedFuture(Conversation.text(message));
     }
+    printLine(name, message, text, here, asked);
     printLinks(message);
+  }
+
+  private void printLine(
+      String name,
+      HistoryMessage message,
+      CompletableFuture<String> text,
+      String here,
+      boolean asked) {
+    var printed =
+        senderMarks
+            .mark(message.sender())
+            .thenCombine(
+                text,
+                (mark, words) ->
+                    new PrintedMessage(name, message.sender(), mark, words, message.time()));
+    if (printed.isDone()) {
+      ui.message(printed.join(), ui.me(), here, asked);
+    } else {
+      requests.handle(ui.reserve(printed, ui.me(), here, asked), _ -> {});
+    }
   }
 
   /// Prints the start of a message from a conversation that is not open. The message stays unread.
   void printExcerpt(String name, HistoryMessage message) {
     String text = Graphemes.cut(TerminalSanitizer.line(message.text()), EXCERPT_COLUMNS);
-    var excerpt = new PrintedMessage(name, message.sender(), text, message.time());
-    ui.message(excerpt, ui.me(), conversations.current(), false);
+    printLine(
+        name, message, CompletableFuture.completedFuture(text), conversations.current(), false);
   }
 
   void printHeading(String name) {
@@ -99,12 +119,27 @@ record MessagePrinter(
   ///
   /// @param first returns the leading cells for a row index
   void printTable(List<OkPayload.HistoryMessage> messages, Function<Integer, List<String>> first) {
+    var marks = messages.stream().map(one -> senderMarks.mark(one.sender())).toList();
+    var leading = IntStream.range(0, messages.size()).mapToObj(first::apply).toList();
+    var rows =
+        CompletableFuture.allOf(marks.toArray(CompletableFuture<?>[]::new))
+            .thenApply(
+                _ -> rows(messages, leading, marks.stream().map(CompletableFuture::join).toList()));
+    if (rows.isDone()) {
+      ui.rows(rows.join());
+    } else {
+      requests.handle(ui.reserve(Output.Kind.ROW, rows), _ -> {});
+    }
+  }
+
+  private List<String> rows(
+      List<HistoryMessage> messages, List<List<String>> leading, List<String> marks) {
     LongFunction<String> time = ui.dates()::dayAndTime;
     List<List<String>> heads = new ArrayList<>();
     for (OkPayload.HistoryMessage message : messages) {
-      List<String> head = new ArrayList<>(first.apply(heads.size()));
+      List<String> head = new ArrayList<>(leading.get(heads.size()));
       head.add(time.apply(message.time()));
-      head.add(message.sender());
+      head.add(message.sender() + marks.get(heads.size()));
       heads.add(head);
     }
     List<String> table = TextTable.table(heads);
@@ -115,7 +150,7 @@ record MessagePrinter(
       String text = TerminalSanitizer.line(messages.get(i).text());
       rows.add(Graphemes.pad(table.get(i), widest) + "  " + Graphemes.cut(text, room));
     }
-    ui.rows(rows);
+    return rows;
   }
 
   /// Returns the width left for text in a row whose other cells take `used` columns.

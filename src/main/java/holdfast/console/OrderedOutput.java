@@ -65,7 +65,8 @@ sealed class OrderedOutput implements Output permits UserInterface {
     print(() -> target.info(text.get()));
   }
 
-  private synchronized void print(Runnable printing) {
+  /// Runs `printing` once all earlier output is printed.
+  final synchronized void print(Runnable printing) {
     queue.add(CompletableFuture.completedFuture(printing));
     printReady();
   }

@@ -16,7 +16,9 @@ interface Output {
   }
 
   /// A message as it is printed.
-  record PrintedMessage(String conversation, String sender, String text, long time) {}
+  ///
+  /// @param mark the text that follows the sender's name
+  record PrintedMessage(String conversation, String sender, String mark, String text, long time) {}
 
   /// Prints a message.
   ///

@@ -34,6 +34,11 @@ final class UserInterface extends OrderedOutput {
     return screen;
   }
 
+  /// Alerts the user once the output so far, which the alert is about, is printed.
+  void alert(String text) {
+    print(() -> screen.alert(text));
+  }
+
   Optional<TerminalScreen> terminal() {
     return screen instanceof TerminalScreen full ? Optional.of(full) : Optional.empty();
   }

@@ -13,19 +13,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /// The messages that the user deleted or replaced before their outcome was known. Each is kept,
-/// also across restarts, until a server has responded to its WITHDRAW.
+/// also across restarts, until its WITHDRAW has succeeded or is rejected for good.
 final class Withdrawals {
-  private static final long RETRY_MS = 5_000;
+  private static final long BACKOFF_MIN_MS = 5_000;
+  private static final long BACKOFF_MAX_MS = 60_000;
 
   private final UserInterface ui;
   private final SessionLock lock;
   private final Requests requests;
   private final List<Withdrawn> unresolved = new ArrayList<>();
 
-  /// Those that the servers cannot withdraw until their upgrade is complete.
+  /// Those that the servers cannot withdraw until their upgrade is complete, writes are allowed
+  /// again, or a hold is lifted.
   private final Set<Withdrawn> postponed = new HashSet<>();
 
   private long postponedAt;
+  private long backoffMs = BACKOFF_MIN_MS;
 
   /// Those whose postponement the user has been told of.
   private final Set<Withdrawn> reported = new HashSet<>();
@@ -39,12 +42,14 @@ final class Withdrawals {
   /// Withdraws a message that the user deleted just now, or before the console started.
   void add(Withdrawn message) {
     unresolved.add(message);
+    backoffMs = BACKOFF_MIN_MS;
     send(message);
   }
 
-  /// Sends the postponed withdrawals again, if that is due. No event reports an upgrade's end.
+  /// Sends the postponed withdrawals again, if that is due. No event reports that they can succeed.
   void retryPostponed() {
-    if (Math.abs(ui.now() - postponedAt) >= RETRY_MS) {
+    if (!postponed.isEmpty() && Math.abs(ui.now() - postponedAt) >= backoffMs) {
+      backoffMs = Math.min(2 * backoffMs, BACKOFF_MAX_MS);
       List<Withdrawn> again = unresolved.stream().filter(postponed::contains).toList();
       postponed.clear();
       again.forEach(this::send);
@@ -67,14 +72,16 @@ final class Withdrawals {
     } else if (Requests.cause(failure) instanceof ChatException.Rejected why
         && why.code() != ErrorCode.NOT_LOGGED_IN) {
       String reason = ConsoleTexts.failure(why);
-      if (why.code() == ErrorCode.UNKNOWN_TYPE) {
+      if (why.code() == ErrorCode.UNKNOWN_TYPE || why.code() == ErrorCode.FORBIDDEN) {
         postponed.add(message);
         postponedAt = ui.now();
         if (!reported.add(message)) {
           return;
         }
         reason =
-            "It is withdrawn once the servers' upgrade is complete. If it arrives sooner, /delete it.";
+            why.code() == ErrorCode.FORBIDDEN
+                ? reason + " It is withdrawn once the servers allow that."
+                : "It is withdrawn once the servers' upgrade is complete. If it arrives sooner, /delete it.";
       } else {
         unresolved.remove(message);
       }

@@ -133,8 +133,12 @@ final class LeaveTest {
       fay.ok("SEND", "{'to':'#fay-left','text':'text'}");
       fay.ok("LEAVE_ROOM", "{'room':'#fay-left'}");
       console.type(
-          "/delete-account " + user.name(), user.name(), "#fay-team", "fay-diary fay-left");
-      assertMentions(console.await("was deleted"), "#fay-diary, 1 message", "Not in the list");
+          "/delete-account " + user.name(), user.name(), "yes", "#fay-team", "fay-diary fay-left");
+      assertMentions(
+          console.await("was deleted"),
+          "#fay-team goes to gil",
+          "#fay-diary, 1 message",
+          "Not in the list");
       try (RawClient operator = servers.operator(1)) {
         assertEquals(0, operator.ok("ALL_ROOMS", "{'pattern':'fay-left'}").path("rooms").size());
       }

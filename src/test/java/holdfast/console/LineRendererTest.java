@@ -31,7 +31,7 @@ class LineRendererTest {
   }
 
   private static PrintedMessage message(String conversation, String sender, String text) {
-    return new PrintedMessage(conversation, sender, text, at("2026-11-20T21:04:59Z"));
+    return new PrintedMessage(conversation, sender, "", text, at("2026-11-20T21:04:59Z"));
   }
 
   @Test

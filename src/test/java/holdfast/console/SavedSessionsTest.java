@@ -267,6 +267,19 @@ class SavedSessionsTest {
 
   @Tag("slow")
   @Test
+  void withdrawalIsRetriedOnceWritesAreAllowedAgain() {
+    RequestHeader header = withdrawAndQuit();
+    rejectWithdrawals(ErrorCode.FORBIDDEN);
+    runUntil(() -> out.toString().contains("may still be in #plans"), "");
+    assertEquals(1, withdrawn().size());
+
+    server.hasPrimary(true);
+    runUntil(() -> withdrawn().isEmpty(), "");
+    assertEquals(header, server.all(ClientRequest.Withdraw.class).getLast().header());
+  }
+
+  @Tag("slow")
+  @Test
   void failedWithdrawalIsReported() {
     withdrawAndQuit();
     rejectWithdrawals(ErrorCode.FORGOTTEN);

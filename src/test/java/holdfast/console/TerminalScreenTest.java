@@ -166,7 +166,8 @@ class TerminalScreenTest {
     world.mention("#team", "carol", "are you there, @alice?", "alice");
     shown.await("unread: #team 1 (1 for you)");
     assertEquals(2, shown.screenText().split("hello", -1).length, shown::screenText);
-    assertTrue(shown.toString(StandardCharsets.UTF_8).contains("]9;carol in #team: are you"));
+    Awaitility.await()
+        .until(() -> shown.toString(StandardCharsets.UTF_8).contains("]9;carol in #team: are you"));
   }
 
   @Test

@@ -893,9 +893,16 @@ public final class Queries {
               Optional.ofNullable(profiles.get(account.username())).flatMap(ProfileRow::name),
               account.isDisabled(),
               account.kind().mark(),
-              account.isPending()));
+              account.isPending() || isUnusedBot(account)));
     }
     return new OkPayload.Users(users, page.more());
+  }
+
+  /// `lastSeen` is the time of the account's creation until its first connection has closed.
+  private boolean isUnusedBot(Account account) {
+    return account.kind() == AccountKind.BOT
+        && account.lastSeen() == account.created()
+        && !presence.isOnline(account.id());
   }
 
   private OkPayload profiles(ClientRequest.Profiles request, Login login) {
