@@ -165,14 +165,63 @@ class IrcExtensionsTest {
       assertTrue(lines.contains(" :at lunch"), lines);
       assertTrue(lines.contains("MARKREAD " + robert + " timestamp="), lines);
       client.send("@+reply=%s PRIVMSG %s :yes".formatted(id, robert));
-      client.until(":yes");
+      assertEquals(id, tag(client.until(":yes").getLast(), "+draft/reply"));
       JsonNode history = json.ok("HISTORY", "{'conversation':'@%s'}".formatted(alicia));
       assertEquals(1, history.at("/messages/1/reply_to").asInt(), history::toString);
     }
   }
 
   @Test
-  void whoisMarksAnExternalAccount() throws Exception {
+  void eventsReferToAMessageByItsIdFromBeforeTheRoomWasRenamed() throws Exception {
+    String alice = servers.newUser("alice").name();
+    String room = "#" + TestServers.freshName("renamed");
+    String first = "{'conversation':'" + room + "','seq':1%s}";
+    try (RawClient bob = servers.as(servers.newUser("bob"), 1);
+        IrcSocket client = IrcSocket.signIn(irc, alice, ALL)) {
+      bob.ok("CREATE_ROOM", "{'room':'#%s'}".formatted(alice));
+      client.send("JOIN #" + alice);
+      client.until(" 366 ");
+      bob.ok("SEND", "{'to':'#%s','text':'one'}".formatted(alice));
+      String id = tag(client.until(":one").getLast(), "msgid");
+      bob.ok("RENAME_ROOM", "{'room':'#%s','name':'%s'}".formatted(alice, room));
+      client.until(" 366 ");
+
+      client.send("CHATHISTORY LATEST " + room + " * 9");
+      assertEquals(id, tag(client.until(":one").getLast(), "msgid"));
+      bob.ok("REACT", first.formatted(",'emoji':'👍'"));
+      assertEquals(id, tag(client.until(" TAGMSG ").getLast(), "+draft/reply"));
+      bob.ok("EDIT", first.formatted(",'text':'two'"));
+      assertEquals(id, tag(client.until("(edited)").getLast(), "+draft/reply"));
+      bob.ok("DELETE", first.formatted(""));
+      assertTrue(client.until(" REDACT ").getLast().endsWith(id));
+    }
+  }
+
+  @Test
+  void monitorFollowsARename() throws Exception {
+    String alice = servers.newUser("alice").name();
+    TestServers.TestUser bob = servers.newUser("bob");
+    String robert = TestServers.freshName("robert");
+    String online = " 730 " + alice + " :" + robert + "!";
+    try (IrcSocket client = IrcSocket.signIn(irc, alice, "setname");
+        RawClient operator = servers.operator(1)) {
+      try (RawClient _ = servers.as(bob, 1)) {
+        client.send("MONITOR + " + bob.name());
+        client.until(" 730 ");
+        operator.ok(
+            "RENAME_ACCOUNT", "{'username':'%s','name':'%s'}".formatted(bob.name(), robert));
+        client.until(online);
+        client.until(" 731 " + alice + " :" + bob.name());
+
+        client.send("MONITOR C", "MONITOR + " + bob.name());
+        client.until(online);
+      }
+      client.until(" 731 " + alice + " :" + robert);
+    }
+  }
+
+  @Test
+  void whoAndWhoisMarkAnExternalAccount() throws Exception {
     String external = servers.newUser("eve").name();
     try (RawClient operator = servers.operator(1)) {
       operator.ok("SET_EXTERNAL", "{'username':'%s'}".formatted(external), "'ack':'all'");
@@ -180,6 +229,9 @@ class IrcExtensionsTest {
     try (IrcSocket client = IrcSocket.signIn(irc, servers.newUser("alice").name(), "setname")) {
       client.send("WHOIS " + external);
       client.until(" " + external + " :is external");
+      client.send("WHO " + external, "WHO " + external + " %nr");
+      client.until(":0 (external) " + external);
+      client.until(" " + external + " :(external) " + external);
     }
   }
 

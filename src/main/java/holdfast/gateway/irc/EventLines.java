@@ -297,7 +297,7 @@ record EventLines(
   /// carries the message's id.
   private List<ServerLine> message(Message message) {
     String conversation = message.conversation();
-    MessageId id = MessageId.of(conversation, nick, message.seq(), message.time());
+    MessageId id = shared.recent().idOf(conversation, nick, message.seq(), message.time());
     shared.recent().add(conversation, nick, id, message.sender());
     Map<String, String> tags = new LinkedHashMap<>(timeTag(message.time()));
     tags.put("msgid", id.toString());

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /// Decides which events an IRC client sees, and formats them as lines. A client that reconnects
 /// gets the messages, edits, deletions and invitations that it missed, and a PART for each room
@@ -87,7 +88,9 @@ final class EventStream {
       case ServerEvent.Message message -> message(event, message);
       case ServerEvent.Room room ->
           isMissed(room.cursor()) ? missedRoom(event, room) : room(event, room);
+      case ServerEvent.Renamed(var old, var name, _) when old.equals(name) -> NOTHING;
       case ServerEvent.Renamed renamed -> {
+        client.shared().recent().onRenamed(renamed);
         client.markers().onRenamed(renamed.oldName(), renamed.name());
         yield renamed.name().startsWith("@") ? nick(renamed) : roomRenamed(renamed);
       }
@@ -143,6 +146,10 @@ final class EventStream {
   private byte[] nick(ServerEvent.Renamed event) {
     String old = event.oldName().substring(1);
     String name = event.name().substring(1);
+    List<String> watched = Stream.of(old, name).filter(client.monitored()::contains).toList();
+    if (!watched.isEmpty()) {
+      client.sendUnsolicited(0, reply -> new UserCommands(reply).status(watched));
+    }
     if (name.equals(client.nick())) {
       return NOTHING;
     }
@@ -576,7 +583,8 @@ final class EventStream {
   }
 
   private MessageId.Shown shown(String conversation, HistoryMessage message) {
-    MessageId id = MessageId.of(conversation, client.nick(), message.seq(), message.time());
+    MessageId id =
+        client.shared().recent().idOf(conversation, client.nick(), message.seq(), message.time());
     return new MessageId.Shown(id, message.sender());
   }
 }

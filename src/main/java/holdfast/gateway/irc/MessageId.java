@@ -2,14 +2,17 @@ package holdfast.gateway.irc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import holdfast.api.ServerEvent;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.UnaryOperator;
 import java.util.zip.CRC32;
 
 /// The `msgid` of a message. It is the same on every server, and the same in live events as in
 /// history. It consists of the conversation, the `seq` and the time. The time keeps the id unique:
-/// after all members have left a room, a new room with the same name starts again at seq 1.
+/// after all members have left a room, a new room with the same name starts again at seq 1. A
+/// message that was delivered before a rename keeps its id while it is in [Recent].
 ///
 /// @param conversation a checksum of the conversation's name
 record MessageId(long conversation, long seq, long time) {
@@ -30,6 +33,40 @@ record MessageId(long conversation, long seq, long time) {
 
     /// In insertion order, oldest first.
     private final SequencedMap<Key, Shown> newest = new LinkedHashMap<>();
+
+    /// The cursor of the last rename, which the stream of each receiver reports.
+    private String lastRename = "";
+
+    /// Returns the id under which a message was delivered, or else computes it.
+    synchronized MessageId idOf(String conversation, String own, long seq, long time) {
+      return find(conversation, own, seq)
+          .map(Shown::id)
+          .filter(id -> id.time() == time)
+          .orElseGet(() -> of(conversation, own, seq, time));
+    }
+
+    /// Moves the messages of a renamed room or account to its new name. They keep their ids.
+    synchronized void onRenamed(ServerEvent.Renamed event) {
+      if (event.cursor().equals(lastRename)) {
+        return;
+      }
+      lastRename = event.cursor();
+      String old = event.oldName().replace("@", "");
+      UnaryOperator<String> moved = name -> name.equals(old) ? event.name().replace("@", "") : name;
+      SequencedMap<Key, Shown> before = new LinkedHashMap<>(newest);
+      newest.clear();
+      before.forEach((key, shown) -> {
+        String name = key.conversation();
+        int space = name.indexOf(' ');
+        String renamed =
+            space < 0
+                ? moved.apply(name)
+                : commonName(
+                    "@" + moved.apply(name.substring(0, space)),
+                    moved.apply(name.substring(space + 1)));
+        newest.put(new Key(renamed, key.seq()), new Shown(shown.id(), moved.apply(shown.sender())));
+      });
+    }
 
     synchronized void add(String conversation, String own, MessageId id, String sender) {
       newest.put(new Key(commonName(conversation, own), id.seq()), new Shown(id, sender));

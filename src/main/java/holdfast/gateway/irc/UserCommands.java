@@ -8,6 +8,7 @@ import holdfast.api.RequestHeader;
 import holdfast.chat.model.AccountKind;
 import holdfast.wire.ErrorMessages;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -89,6 +90,8 @@ final class UserCommands {
     Profiles.Profile profile = profiles.of(row.name());
     boolean isHere = row.online() && profile.away().isEmpty();
     String flags = (isHere ? "H" : "G") + row.prefix() + (isBot(row.kind()) ? "B" : "");
+    // IRC has no flag for this. The mark comes first, because a long real name is cut off.
+    String realName = (isExternal(row.kind()) ? "(external) " : "") + profile.realName();
     if (fields.isEmpty()) {
       reply.numeric(
           Numeric.WHO,
@@ -98,7 +101,7 @@ final class UserCommands {
           client.server(),
           row.name(),
           flags,
-          "0 " + profile.realName());
+          "0 " + realName);
       return;
     }
     String[] asked = fields.get().substring(1).split(",", 2);
@@ -117,7 +120,7 @@ final class UserCommands {
               case 'o' -> "n/a";
               case 'a' -> row.guest() ? "0" : row.name();
               case 'u' -> profile.user();
-              case 'r' -> profile.realName();
+              case 'r' -> realName;
               default -> row.name();
             });
       }
@@ -127,6 +130,10 @@ final class UserCommands {
 
   private static boolean isBot(Optional<AccountKind> kind) {
     return kind.equals(AccountKind.BOT.mark());
+  }
+
+  private static boolean isExternal(Optional<AccountKind> kind) {
+    return kind.equals(AccountKind.EXTERNAL.mark());
   }
 
   /// Returns a page of the users that match a name or pattern. An invalid pattern matches none.
@@ -168,7 +175,7 @@ final class UserCommands {
       reportIfAway(user);
       if (isBot(user.kind())) {
         reply.numeric(Numeric.WHOIS_BOT, name);
-      } else if (user.kind().equals(AccountKind.EXTERNAL.mark())) {
+      } else if (isExternal(user.kind())) {
         reply.numeric(Numeric.WHOIS_EXTERNAL, name);
       }
       if (!user.guest()) {
@@ -190,7 +197,7 @@ final class UserCommands {
         .ifPresent(why -> reply.numeric(Numeric.AWAY, user.username(), why));
   }
 
-  /// Handles WHOWAS. Nicks never change, so no former nicks are recorded.
+  /// Handles WHOWAS. Former nicks stay aliases, which WHOIS resolves.
   void whowas(ClientLine line) {
     Optional<String> name = line.param(0);
     if (name.isEmpty()) {
@@ -291,8 +298,23 @@ final class UserCommands {
   }
 
   /// Reports which of the accounts are online. Accounts that do not exist are reported as offline.
-  private void status(List<String> names) {
-    List<String> online = online(names);
+  /// So is the former name of an account, which the list then watches under its current name.
+  void status(List<String> asked) {
+    Set<String> names = new LinkedHashSet<>(asked);
+    Set<String> online = new LinkedHashSet<>();
+    for (String name : asked) {
+      user(name)
+          .ifPresent(user -> {
+            String current = user.username();
+            if (!current.equals(name) && client.monitored().remove(name)) {
+              client.monitored().add(current);
+              names.add(current);
+            }
+            if (user.online() && names.contains(current)) {
+              online.add(current);
+            }
+          });
+    }
     lines(Numeric.MONITOR_ONLINE, online.stream().map(client.shared()::source).toList());
     lines(Numeric.MONITOR_OFFLINE, names.stream().filter(name -> !online.contains(name)).toList());
   }
