@@ -142,7 +142,7 @@ final class ErasureRules {
     names.add(account.username());
     removeFromPreferences(names);
     state.removeBlocksAgainst(id);
-    // Only connected clients get this event, because the former name is no alias.
+    // Only connected clients get the former name, which is no alias. A replay omits it.
     ChatEvent event =
         change.emit(part -> new ChatEvent.Renamed(change.id(), part, id, 0, account.username()));
     state.renameAccount(event.id(), event.part(), id, ErasedName.of(id));

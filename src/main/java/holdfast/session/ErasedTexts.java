@@ -3,7 +3,9 @@ package holdfast.session;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.ChatState;
+import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.ErasedName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,9 +64,19 @@ final class ErasedTexts {
       case ChatEvent.Expired e -> keptIf(expired.putIfAbsent(e.conversation(), e.seq()) == null, e);
       case ChatEvent.RoomChanged c -> keptIf(!c.change().replacesText() || isCurrent(c), c);
       case ChatEvent.Announced a -> keptIf(!state.isAnnouncementErased(a.id()), a);
+      case ChatEvent.Renamed r when isErased(r.account()) -> {
+        // The newest rename is the erasure. It tells clients to drop the names that they hold.
+        String name = ErasedName.of(r.account());
+        yield keptIf(
+            renamed.add(name), new ChatEvent.Renamed(r.id(), r.part(), r.account(), 0, name));
+      }
       case ChatEvent.Renamed r -> keptIf(isAlias(r) && renamed.add(r.oldName()), r);
       case ChatEvent _ -> Optional.of(event);
     };
+  }
+
+  private boolean isErased(long account) {
+    return state.account(account).filter(Account::isErased).isPresent();
   }
 
   private boolean isAlias(ChatEvent.Renamed event) {

@@ -163,11 +163,16 @@ final class ErasureTest {
     run("user", "delete", NAME, "--messages", "--yes");
 
     assertEquals(List.of(), marked(storedEventTexts()));
-    assertEquals(List.of(), marked(replay()), "from memory");
+    List<String> fromMemory = replay();
+    assertEquals(List.of(), marked(fromMemory), "from memory");
     servers.closeAll();
     restart();
     List<String> replayed = replay();
     assertEquals(List.of(), marked(replayed), "from the database");
+    for (List<String> events : List.of(fromMemory, replayed)) {
+      String erasure = ".*\"old_name\":(\"@deleted~0\\w+\"),\"name\":\\1.*";
+      assertEquals(1, events.stream().filter(line -> line.matches(erasure)).count());
+    }
     assertTrue(replayed.stream().anyMatch(line -> line.contains("plans of ann")));
     assertErased();
     Facts.assertMentions(run("user", "delete", NAME, "--messages", "--yes"), "already");

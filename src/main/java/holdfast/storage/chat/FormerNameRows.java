@@ -1,6 +1,7 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.ChatEvent;
+import holdfast.chat.model.ErasedName;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
@@ -95,20 +96,27 @@ public final class FormerNameRows {
   }
 
   /// Returns up to `limit` renames by the commands `from` to `to`, in log order: those of accounts,
-  /// and those of `rooms`, which is a JSON array.
+  /// and those of `rooms`, which is a JSON array. Of an erased account, only the erasure is
+  /// returned, with its new name as the old one.
   List<ChatEvent.Renamed> events(long from, long to, String rooms, int limit) {
     if (!exists()) {
       return List.of();
     }
     return main.query(
-            "SELECT id, part, account, room, name FROM former_name WHERE id BETWEEN ?1 AND ?2"
-                + " AND NOT retired AND (room = 0 OR room IN (SELECT value FROM json_each(?4)))"
+            "SELECT id, part, account, room, name, retired FROM former_name AS own"
+                + " WHERE id BETWEEN ?1 AND ?2 AND (NOT retired OR id = (SELECT max(id)"
+                + " FROM former_name WHERE account = own.account AND account <> 0))"
+                + " AND (room = 0 OR room IN (SELECT value FROM json_each(?4)))"
                 + " ORDER BY id, part LIMIT ?3")
         .with(from, to, limit)
         .set(4, rooms)
         .list(row ->
             new ChatEvent.Renamed(
-                row.getLong(1), row.getInt(2), row.getLong(3), row.getLong(4), row.getString(5)));
+                row.getLong(1),
+                row.getInt(2),
+                row.getLong(3),
+                row.getLong(4),
+                row.getBoolean(6) ? ErasedName.of(row.getLong(3)) : row.getString(5)));
   }
 
   /// Records a rename of either an account or a room; the other id is 0.
