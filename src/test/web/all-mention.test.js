@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { effectOfAll } from '../../main/resources/holdfast/web/core/all-mention.js';
+import { effectOfAll, loadReach } from '../../main/resources/holdfast/web/core/all-mention.js';
+import { ROOM, twoPeople } from './fakes/scenario.js';
 
 const LARGE = { memberCount: 52 };
 
@@ -9,6 +10,14 @@ test('a mention of all needs a question from 51 other members on, or if their nu
   assert.equal(effectOfAll('@all lunch', LARGE), 'many');
   assert.equal(effectOfAll('@all lunch', null), 'many');
   assert.equal(effectOfAll('@all lunch', { ...LARGE, isAllDenied: true }), 'denied');
+});
+
+test('the size of a room whose details are not loaded is looked up, unless no server responds', async () => {
+  const { alice, clock, cluster, within } = await twoPeople();
+  const effect = async () => effectOfAll('@all', await within(loadReach(alice, ROOM, (run, ms) => clock.setTimeout(run, ms))));
+  assert.equal(await effect(), null);
+  cluster.servers.forEach(server => server.hang());
+  assert.equal(await effect(), 'many');
 });
 
 test('only the four words count, and only in prose', () => {

@@ -148,7 +148,27 @@ for (const code of ['FORBIDDEN', 'FORGOTTEN']) {
       arrive();
       await clock.advance(10_000);
       assert.ok(page.state.notice.text.includes(ROOM));
-      assert.equal(outbox(browsers.alice), '');
+      assert.equal(outbox(browsers.alice) !== '', code === 'FORBIDDEN');
+    });
+  }
+}
+
+for (const code of ['FORBIDDEN', 'UNKNOWN_TYPE']) {
+  for (const isReloaded of [false, true]) {
+    test(`a withdrawal is retried until ${code} ends${isReloaded ? ', across a reload' : ''}`, async () => {
+      const { clock, cluster, browsers, alice, key, arrive } = await pending();
+      await alice.discard(key);
+      cluster.fail = type => (type === 'WITHDRAW' ? { code, message: '', retry: false } : undefined);
+      arrive();
+      await clock.advance(10_000);
+      alice.dismissNotice();
+      const page = isReloaded ? alice.reload() : alice;
+      await clock.advance(600_000);
+      assert.equal(page.state.notice, null);
+      assert.ok(cluster.requests.filter(({ type }) => type === 'WITHDRAW').length < 25);
+      cluster.fail = () => undefined;
+      await clock.advance(61_000);
+      assert.deepEqual([textsInChat(cluster), outbox(browsers.alice)], [[null], '']);
     });
   }
 }

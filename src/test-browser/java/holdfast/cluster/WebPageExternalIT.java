@@ -20,35 +20,47 @@ final class WebPageExternalIT {
     return person.page().getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName(name));
   }
 
+  private static void screenshot(ChatPage person, String name) {
+    Path file = Path.of("target", "screens", name + ".png");
+    person.page().screenshot(new Page.ScreenshotOptions().setPath(file));
+  }
+
   @Test
-  void anAdministratorLetsAContractorIntoOneRoom() throws Exception {
+  void anAdministratorLetsAContractorIntoTwoRooms() throws Exception {
     try (ServerProcesses servers = WebPageIT.cluster(1);
         Browsers browsers = Browsers.start()) {
       String address = WebPageIT.address(servers, 1);
       ChatPage anna = new ChatPage(browsers.open(browsers.phone(), address));
       anna.createAccount("anna");
       Commands.ok(servers, "user", "admin", "anna");
-      anna.page().reload();
+      anna.go("");
+      anna.enterRoom("#site");
+      anna.page().navigate(address);
       link(anna, "Administration").tap();
       link(anna, "Invitations").tap();
       anna.page().getByLabel("For external people").check();
       anna.page()
           .getByRole(AriaRole.CHECKBOX, new Page.GetByRoleOptions().setName("#general"))
           .check();
+      anna.page()
+          .getByRole(AriaRole.CHECKBOX, new Page.GetByRoleOptions().setName("#site"))
+          .check();
       anna.button("Create a link").tap();
       anna.page().getByText("External: #general").waitFor();
-      anna.page()
-          .screenshot(
-              new Page.ScreenshotOptions()
-                  .setPath(Path.of("target", "screens", "admin-external.png")));
+      screenshot(anna, "admin-external");
       String invitation = anna.textbox("Invitation link").inputValue();
       anna.page().navigate(URI.create(address).resolve("/#/general").toString());
       anna.button("About #general, 1 member").waitFor();
 
       ChatPage eve = new ChatPage(browsers.open(browsers.phone(), invitation));
+      eve.page().getByText("#general and #site").waitFor();
+      screenshot(eve, "sign-up-two-rooms");
       eve.createAccount("eve");
       eve.page().getByText(NOTE).waitFor();
-      anna.page().getByText(NOTE).waitFor();
+      assertEquals(
+          true,
+          anna.page().getByText(NOTE).evaluate("note => note.scrollWidth <= note.clientWidth"));
+      screenshot(anna, "external-header");
       Commands.ok(servers, "user", "external", "eve", "--remove");
       anna.page()
           .getByText(NOTE)

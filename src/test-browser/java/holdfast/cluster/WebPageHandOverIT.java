@@ -39,7 +39,7 @@ final class WebPageHandOverIT {
       anna.textbox("Name of the new account").fill("robot");
       page.getByLabel("For a bot").check();
       anna.button("Create").tap();
-      link(page, "Bot of anna").waitFor();
+      link(page, "Bot of anna, has not signed in yet").waitFor();
       assertThat(page.getByLabel("For a bot")).not().isChecked();
       link(page, "Bot of anna").tap();
       assertThat(page.locator(".who .kind")).hasText("bot");
@@ -69,6 +69,8 @@ final class WebPageHandOverIT {
       page.navigate(WebPageIT.address(servers, 1));
       anna.button("Settings of anna").tap();
       anna.button("Delete the account").tap();
+      assertThat(page.getByLabel("Your rooms, webhooks and bots"))
+          .containsText("#alerts is left without an owner");
       page.getByText("ci[bot] in #alerts stops for good").waitFor();
       page.screenshot(
           new Page.ScreenshotOptions().setPath(Path.of("target", "screens", "own-deletion.png")));

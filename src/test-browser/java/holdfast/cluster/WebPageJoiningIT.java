@@ -34,9 +34,17 @@ final class WebPageJoiningIT {
       page.getByText("crowd0 is a member.").waitFor();
       page.getByLabel("Reserve @all").check();
 
-      page.navigate(address.resolve("/#/-/admin/rooms/general").toString());
+      anna.go("-/admin/rooms");
+      assertThat(page.locator(".main .choose .choice")).containsText("Default room");
+      page.screenshot(
+          new Page.ScreenshotOptions().setPath(Path.of("target", "screens", "admin-rooms.png")));
+      anna.go("-/admin/rooms/general");
+      anna.textbox("Usernames to add").fill("nobody");
+      anna.button("Add these").tap();
+      assertThat(page.locator(".toast")).containsText("nobody");
       anna.textbox("Usernames to add").fill("crowd1, @crowd2");
       anna.button("Add these").tap();
+      assertEquals(0, page.locator(".toast").count());
       page.getByText("crowd2 is disabled.").waitFor();
       assertThat(page.getByLabel("Default room")).isChecked();
       assertEquals("", WebPageIT.findings(page), "adding people");

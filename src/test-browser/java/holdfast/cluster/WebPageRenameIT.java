@@ -3,14 +3,17 @@ package holdfast.cluster;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import holdfast.protocol.RawClient;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 @Tag("browser")
 final class WebPageRenameIT {
@@ -31,11 +34,14 @@ final class WebPageRenameIT {
       anna.textbox("Message").fill("a draft");
 
       page.navigate(address.resolve("/#/general/about").toString());
+      anna.textbox("Room name").fill("Ops Team");
+      anna.button("Rename").tap();
+      assertThat(page.locator(".toast")).containsText("ops-team");
+      screenshot(page, "rename-rejected");
       anna.textbox("Room name").fill("lobby");
       anna.button("Rename").scrollIntoViewIfNeeded();
-      page.screenshot(
-          new Page.ScreenshotOptions().setPath(Path.of("target", "screens", "rename.png")));
       anna.button("Rename").tap();
+      assertEquals(0, page.locator(".toast").count());
       assertThat(page).hasURL(Pattern.compile("#/lobby/about$"));
       page.navigate(address.resolve("/#/-/admin/people/anna").toString());
       anna.textbox("Account name").fill("anna.berg");
@@ -61,5 +67,104 @@ final class WebPageRenameIT {
       assertEquals(List.of(), browsers.problems());
       servers.passed();
     }
+  }
+
+  @Test
+  void aRenameLeavesTheFocusAndTheCaretWhereTheUserTypes() throws Exception {
+    try (ServerProcesses servers = WebPageIT.cluster(1);
+        Browsers browsers = Browsers.start();
+        RawClient operator = servers.operator(1)) {
+      ChatPage anna =
+          new ChatPage(browsers.open(browsers.visitor(), WebPageIT.address(servers, 1)));
+      Page page = anna.page();
+      anna.createAccount("anna");
+      anna.go("general");
+      anna.say("first");
+      anna.seesConfirmed("first");
+
+      anna.textbox("Message").press("ArrowUp");
+      page.keyboard().type(" ad");
+      page.keyboard().press("ArrowLeft");
+      renameRoom(operator, page, "general", "lobby");
+      page.keyboard().type("n");
+      operator.ok("RENAME_ACCOUNT", "{'username':'anna','name':'berg'}");
+      assertThat(anna.log()).containsText("berg");
+      page.keyboard().press("End");
+      page.keyboard().type(" last\n");
+      anna.sees("first and last edited");
+      assertThat(anna.log().locator("[data-seq]")).hasCount(1);
+
+      anna.go("lobby/thread/1");
+      String room = "lobby";
+      for (String box : List.of("Reply", "Message")) {
+        anna.textbox(box).click();
+        page.keyboard().type("before");
+        renameRoom(operator, page, room, room + "2");
+        room += "2";
+        assertThat(anna.textbox(box)).isFocused();
+        page.keyboard().type(" after");
+        assertThat(anna.textbox(box)).hasValue("before after");
+      }
+      assertEquals(List.of(), browsers.problems());
+      servers.passed();
+    }
+  }
+
+  @Test
+  void aPageThatWasOfflineDuringAnErasureDropsTheNameAndTheReactions() throws Exception {
+    try (ServerProcesses servers = WebPageIT.cluster(1);
+        Browsers browsers = Browsers.start();
+        RawClient operator = servers.operator(1);
+        RawClient vera = RawClient.connect(servers.clientPort(1))) {
+      BrowserContext visitor = browsers.visitor();
+      visitor.addInitScript(
+          """
+          const send = WebSocket.prototype.send;
+          WebSocket.prototype.send = function (data) {
+            window.socket = this;
+            if (window.isOffline) this.close();
+            else send.call(this, data);
+          };
+          """);
+      ChatPage anna = new ChatPage(browsers.open(visitor, WebPageIT.address(servers, 1)));
+      anna.createAccount("anna");
+      anna.go("general");
+      anna.say("first");
+      anna.seesConfirmed("first");
+      String login = "{'username':'vera','password':'correct horse'}";
+      vera.ok("REGISTER", login);
+      vera.ok("LOGIN", login);
+      vera.ok("JOIN_ROOM", "{'room':'#general'}");
+      vera.ok("REACT", "{'conversation':'#general','seq':1,'emoji':'🦆'}");
+      vera.ok("SEND", "{'to':'#general','text':'second'}");
+      anna.seesConfirmed("second");
+      assertThat(anna.log()).containsText("🦆");
+
+      anna.page().evaluate("window.isOffline = true; socket.close()");
+      operator.ok("REMOVE_ACCOUNT", "{'username':'vera'}");
+      String after = "";
+      for (JsonNode step;
+          (step = operator.ok("REMOVE_MESSAGES", "{'username':'vera'%s}".formatted(after)))
+              .has("next"); ) {
+        after = ",'after':" + step.get("next");
+      }
+      anna.page().evaluate("window.isOffline = false");
+      anna.page()
+          .waitForFunction("() => !/vera|🦆/.test(document.querySelector('.app').textContent)");
+      anna.sees("first");
+      assertEquals(List.of(), browsers.problems());
+      servers.passed();
+    }
+  }
+
+  private static void renameRoom(RawClient operator, Page page, String old, String name)
+      throws IOException {
+    operator.ok("RENAME_ANY_ROOM", "{'room':'#%s','name':'#%s'}".formatted(old, name));
+    assertThat(page.locator(".head h1")).hasText("#" + name);
+  }
+
+  private static void screenshot(Page page, String name) {
+    page.screenshot(
+        new Page.ScreenshotOptions().setPath(Path.of("target", "screens", name + ".png")));
   }
 }

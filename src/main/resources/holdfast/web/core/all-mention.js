@@ -6,12 +6,33 @@ const UNASKED_MAX = 50; // The most people that `@all` notifies without a questi
 const NOT_PROSE = /\\`|(?<!`)(`{3,8})(?!`)[^]+?(?<!`)\1(?!`)|(?<!`)(`{1,2})(?!`).+?(?<!`)\2(?!`)|:\/\/\S+/g;
 const ALL = /(?<![a-z0-9])@(?:all|here|channel|everyone)[_.-]*(?![\w.-])/i;
 
+const LOOKUP_MS = 2_000; // How long a message waits for the size of its room.
+
+/** @typedef {{ memberCount: number, isAllDenied?: boolean }} Reach */
+
+/**
+ * Asks a server how many members a room has. Resolves to null if there is no response in time.
+ *
+ * @param {{ request: (type: 'ROOMS', payload: Protocol.Requests['ROOMS']) => Promise<Protocol.Responses['ROOMS']> }} client
+ * @param {string} name
+ * @param {(run: () => void, ms: number) => unknown} setTimer
+ * @returns {Promise<Reach | null>}
+ */
+export const loadReach = (client, name, setTimer = setTimeout) =>
+  new Promise(resolve => {
+    setTimer(() => resolve(null), LOOKUP_MS);
+    client.request('ROOMS', { pattern: name, limit: 1 }).then(
+      ({ rooms: [room] }) => resolve(room ? { memberCount: room.members, isAllDenied: room.all_denied } : null),
+      () => resolve(null),
+    );
+  });
+
 /**
  * Returns what the text's `@all` would do in a room: `denied` if it notifies nobody, `many` if it notifies many people
- * or the room's details are not loaded, and otherwise null.
+ * or the room's size is unknown, and otherwise null.
  *
  * @param {string} text
- * @param {{ memberCount: number, isAllDenied?: boolean } | null | undefined} room
+ * @param {Reach | null | undefined} room
  */
 export function effectOfAll(text, room) {
   if (!ALL.test(text.replace(NOT_PROSE, ' '))) return null;

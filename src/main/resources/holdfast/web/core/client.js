@@ -25,7 +25,7 @@ import { MainView } from './main-view.js';
 import { Timers } from './timers.js';
 import { firstUnreadSeq, unreadMentions } from './unread.js';
 import { UNSENT_PREFIX, UnsentRecords } from './unsent-records.js';
-import { Writes } from './writes.js';
+import { isTemporary, Writes } from './writes.js';
 
 const READ_TIMEOUT_MS = 15_000;
 const WRITE_TIMEOUT_MS = 60_000;
@@ -40,6 +40,7 @@ const NEW_TOKEN_WAIT_MS = 500;
 
 const PREFERENCES_DELAY_MS = 200;
 const STAND_INS_DELAY_MS = 500; // Retention deletes in steps, and each has an event.
+const ERASURES_DELAY_MS = 100; // Collects the erasures of one replay.
 const TYPING_INTERVAL_MS = 3_000;
 
 // Creates the chat client that the UI uses. Tests pass `replacements` for parts of the browser environment.
@@ -73,6 +74,7 @@ class Client {
   #followUps;
   #typedAt = -Infinity;
   #noticeId = 0;
+  #renameListeners = new Set();
 
   // Whether a server has accepted the account's login since the account began.
   #hasLoggedIn = false;
@@ -114,6 +116,7 @@ class Client {
       requests: this.#requests,
       read,
       files: this.#files,
+      timers: this.#timers,
       onFailed: (record, error) => this.#onWriteFailed(record, error),
     });
     this.#mainView = new MainView(
@@ -189,6 +192,12 @@ class Client {
   // Calls listener(revision) when messages are edited or deleted. Returns a function that unsubscribes it.
   onRevision(listener) {
     return this.#alerts.subscribeToRevisions(listener);
+  }
+
+  // Calls listener(from, to) as soon as the state has a conversation's new name. Returns a function that unsubscribes it.
+  onRenamed(listener) {
+    this.#renameListeners.add(listener);
+    return () => void this.#renameListeners.delete(listener);
   }
 
   // Sends any request in PROTOCOL.md. A write is retried across failovers and takes effect only once.
@@ -391,8 +400,20 @@ class Client {
   }
 
   #move(from, to) {
-    this.renameUnsent(from, to);
+    const isOpen = this.state.open?.name === from;
+    if (isOpen) this.#mainView.rename(to);
     this.#store.set(withRenamed(this.state, from, to));
+    this.renameUnsent(from, to);
+    if (isOpen) this.#reloadOpen(false);
+    this.#renameListeners.forEach(listener => listener(from, to));
+  }
+
+  // A replay reports an erasure without the former name, so any loaded message or list may still have that name.
+  #onMissedErasure() {
+    this.#timers.once('erasure', ERASURES_DELAY_MS, () => {
+      this.#store.set(outdated(this.state));
+      this.#reload(false);
+    });
   }
 
   // Moves a conversation that is not in the list to its current name, if `name` is an alias.
@@ -494,6 +515,10 @@ class Client {
       this.#store.change({ conversations: [] });
     }
     this.#load();
+    this.#reloadOpen(isReset);
+  }
+
+  #reloadOpen(isReset) {
     Promise.all([this.#mainView.reload(isReset), this.#thread.reload(isReset), this.#room.refresh()]).catch(() => {});
   }
 
@@ -506,8 +531,9 @@ class Client {
       return this.#showConnection(this.state.connection.status, this.state.connection.server, event.solo === true);
     }
     if (type === 'RENAMED') {
-      if (event.old_name === `@${this.state.me}`) this.#setOwnName(event.name.slice(1));
-      this.renameUnsent(event.old_name, event.name);
+      if (event.old_name === event.name) this.#onMissedErasure();
+      else if (event.old_name === `@${this.state.me}`) this.#setOwnName(event.name.slice(1));
+      else this.#move(event.old_name, event.name);
     }
     this.#followUps.onEvent(type, event);
     // An unconfirmed change is newer than the value in the event.
@@ -683,6 +709,8 @@ class Client {
     else if (type === 'EDIT') this.#warn(`Your edit in ${to} was not saved.`, error);
     else if (error.code === 'NOT_PREPARED')
       this.#store.change({ notice: { text: `Your message to ${to} is still a draft. ${error.message}` } });
+    else if (type === 'WITHDRAW' && isTemporary(error))
+      this.#warn(`A message that you discarded may stay in ${to} until the servers allow its deletion.`, error);
     else if (type === 'WITHDRAW') this.#warn(`A message that you discarded may still be in ${to}.`, error);
     else if (type === 'DELETE' && error.code !== 'NO_SUCH_MESSAGE')
       this.#warn(`A message that you deleted is still in ${to}.`, error);

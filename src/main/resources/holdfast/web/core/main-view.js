@@ -21,6 +21,8 @@ export class MainView {
   #visits = 0;
   // The message at which the open conversation was opened, or null.
   #target = null;
+  // Whether the open conversation was in the list when it was shown. One that was opened by an alias was not.
+  #wasListed = false;
 
   // `read` and `whenListed` are those of Sync. `unsentOf(name)` returns the user's unsent messages in a conversation.
   /** @param {Store} store */
@@ -40,6 +42,7 @@ export class MainView {
       return;
     const visit = ++this.#visits;
     this.#target = seq ?? null;
+    this.#wasListed = false;
     const known = state.kept.find(each => each.name === name);
     // Without a connection, any messages are better than none.
     const isUsable = known && (hasPlace(state, known, seq) || state.connection.status !== 'connected');
@@ -51,6 +54,16 @@ export class MainView {
 
   close() {
     this.#replace(null);
+  }
+
+  // Gives the open conversation its new name. `reload` must follow, because replayed events may have had that name.
+  rename(name) {
+    const { state } = this.#store;
+    const isPlaced = this.#wasListed || conversationOf(state, state.open.name);
+    this.#store.change({
+      open: { ...state.open, name, isStale: true, ...(!isPlaced && { status: 'loading' }) },
+      kept: state.kept.filter(each => each.name !== name),
+    });
   }
 
   // Replaces the open conversation, and keeps the previous one in memory.
@@ -303,6 +316,7 @@ export class MainView {
     const open = this.#open;
     if (open?.visit !== visit || open.firstUnread) return;
     const { state } = this.#store;
+    this.#wasListed ||= conversationOf(state, open.name) !== undefined;
     const from = firstUnreadSeq(state, open.name) ?? Infinity;
     const isMarked = from <= conversationOf(state, open.name)?.readSeq;
     const first = open.messages.find(

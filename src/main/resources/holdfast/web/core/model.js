@@ -98,7 +98,7 @@ export function opened(name, visit) {
     visit,
     status: 'loading',
     error: null,
-    /** @type {string} The conversation's new name, after a rename, or once the other user, a guest, has left. */
+    /** @type {string} The conversation's new name, once the other user, a guest, has left. */
     movedTo: null,
     /** @type {Message[]} */
     messages: [],

@@ -6,7 +6,8 @@
 /** @typedef {(type: string, payload: object) => Promise<any>} Read */
 
 /**
- * Returns the state after a rename. It is idempotent, because a response may already have the new name.
+ * Returns the state after a rename. It is idempotent, because a response may already have the new name. The name of
+ * the open conversation is left to `MainView.rename`.
  *
  * @param {State} state
  * @param {string} from Begins with `#` or `@`, like `to`.
@@ -25,7 +26,6 @@ export function withRenamed(state, from, to) {
       each.name !== from ? [each] : isListed ? [] : [{ ...each, name: to }],
     ),
     invitedTo: state.invitedTo.map(moved),
-    open: state.open?.name === from ? { ...state.open, movedTo: to } : state.open,
     kept: state.kept.filter(each => each.name !== from),
     mentions: { ...state.mentions, items },
     preferences: withKeys(state.preferences, key =>

@@ -294,7 +294,7 @@ export class Sync {
     if (type === 'MESSAGE_DELETED')
       return unreadOf(state, event.conversation).isTruncated || (event.hidden && event.seqs.includes(known?.last?.seq));
     // Replayed events before a rename already have the new name, so they have missed their conversation.
-    if (type === 'RENAMED') return state.isReplaying && conversationOf(state, event.old_name) !== undefined;
+    if (type === 'RENAMED') return state.isReplaying && conversationOf(state, event.name) !== undefined;
     if (type === 'PROFILE') return event.username.includes('~');
     if (type === 'PREFERENCE')
       return needsUnreadReload(state, withPreference(state, event.name, event.value).preferences);

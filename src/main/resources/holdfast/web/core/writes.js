@@ -9,6 +9,12 @@ import { editOf, isDraft, isMessage, isPending, unsentIn } from './unsent.js';
 const UNREACHED_MAX = 20; // Messages.
 const SEARCH_PAGE = 200;
 const SEARCH_PAGES_MAX = 25;
+const WITHDRAW_BACKOFF_MIN_MS = 5_000;
+const WITHDRAW_BACKOFF_MAX_MS = 60_000;
+
+// Returns whether a rejected withdrawal can succeed later: once writes are allowed again, a hold is lifted, or an upgrade
+// is complete. No event reports any of these.
+export const isTemporary = ({ code }) => code === 'FORBIDDEN' || code === 'UNKNOWN_TYPE';
 
 // Returns the payload of a record's request.
 function payloadOf({ type, to, sentTo = to, root, payload }) {
@@ -27,11 +33,12 @@ export class Writes {
   #requests;
   #read;
   #files;
+  #timers;
   #onFailed;
   #edits;
 
   // `onFailed(record, error)` is called if a write that nothing waits for is rejected.
-  constructor({ env, store, records, attachments, requests, read, files, onFailed }) {
+  constructor({ env, store, records, attachments, requests, read, files, timers, onFailed }) {
     this.#env = env;
     this.#store = store;
     this.#records = records;
@@ -39,6 +46,7 @@ export class Writes {
     this.#requests = requests;
     this.#read = read;
     this.#files = files;
+    this.#timers = timers;
     this.#onFailed = onFailed;
     this.#edits = new ConfirmedEdits(store);
   }
@@ -135,7 +143,7 @@ export class Writes {
     return this.#attempt(this.#records.change(key, { stage: 'waiting', attachments: [], payload: prepared }));
   }
 
-  async #attempt(record) {
+  async #attempt(record, backoffMs = WITHDRAW_BACKOFF_MIN_MS) {
     const { key, type, payload, requestId, since, time } = record;
     // The conversation may be renamed while the record waits, and the user may read on.
     let latest = record;
@@ -154,9 +162,22 @@ export class Writes {
       return response;
     } catch (error) {
       if (error.code === 'FORGOTTEN' && type !== 'WITHDRAW') return this.#onForgotten(latest, error);
+      if (type === 'WITHDRAW' && isTemporary(error)) return this.#postpone(latest, error, backoffMs);
       this.#onRejected(latest, error);
       throw error;
     }
+  }
+
+  // Keeps a rejected withdrawal, and sends it again after `backoffMs`. Only its first rejection is reported.
+  #postpone(record, { code, message }, backoffMs) {
+    const { key } = record;
+    if (!record.error) this.#onFailed(record, { code, message });
+    this.#records.change(key, { error: { code, message } });
+    this.#timers.once(`withdraw ${key}`, backoffMs, () => {
+      const kept = this.#records.get(key);
+      const next = Math.min(2 * backoffMs, WITHDRAW_BACKOFF_MAX_MS);
+      return kept && this.#attempt(kept, next).catch(error => this.#onFailed(kept, error));
+    });
   }
 
   // Uploads a message's files, waits until they are replicated, and then calls `request` to queue the message. Queuing

@@ -37,7 +37,7 @@ function AboutRoom({ open }) {
     <${Topic} name=${name} room=${room} />
     ${room && html`<${Retention} key=${name} name=${name} isOnHold=${room.isOnHold} />`}
     <${Mute} name=${name} />
-    ${room?.role === 'owner' && html`<${Name} name=${name} /><${Title} key=${name} name=${name} /><${Posting} name=${name} /><${Privacy} name=${name} isPrivate=${room.private} />`}
+    ${room?.role === 'owner' && html`<${Name} name=${name} /><${Title} name=${name} /><${Posting} name=${name} /><${Privacy} name=${name} isPrivate=${room.private} />`}
     <${Members} open=${open} />
     ${isGroup && !canModerate(room) && open.invited.length > 0 && html`<section><h3>Invited</h3><p>${open.invited.join(', ')}</p></section>`}
     ${canModerate(room) && html`

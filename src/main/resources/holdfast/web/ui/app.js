@@ -51,7 +51,8 @@ export const Chat = deferred(async suffix => (await loadChat(suffix)).Chat, { pl
 
 export function App() {
   const phase = useChat(state => state.phase);
-  const me = useChat(state => state.me);
+  // A renamed account keeps its key, so that the user can go on typing.
+  const account = useChat(state => state.formerNames[0] ?? state.me);
   const notice = useChat(state => state.notice);
   const address = useAddress();
   useParser();
@@ -65,6 +66,6 @@ export function App() {
     ${phase === 'signedOut' && html`<${UpdateOffer} />`}
     ${phase === 'signedOut' && isClaim && html`<${Claim} key=${address.secret} name=${address.username} secret=${address.secret} />`}
     ${phase === 'signedOut' && !isClaim && html`<${SignIn} key=${address.code} invitation=${address.code} address=${address} />`}
-    ${phase === 'signedIn' && html`<${Chat} key=${me} address=${address} />`}
+    ${phase === 'signedIn' && html`<${Chat} key=${account} address=${address} />`}
     <${Layers} />`;
 }

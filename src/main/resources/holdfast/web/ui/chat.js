@@ -2,13 +2,14 @@
 
 import { deviceStorage } from '../core/storage.js';
 import { alertCount } from '../core/unread.js';
-import { html, useEffect, useLayoutEffect } from '/lib/preact.js';
+import { html, useEffect, useLayoutEffect, useRef } from '/lib/preact.js';
 import { client, title, useChat } from './client.js';
 import {
   beginNavigation,
   conversationAddress,
   go,
   LAST_OPEN,
+  movedAddress,
   parseAddress,
   threadAddress,
   WIDE,
@@ -57,12 +58,29 @@ async function openConversation({ name, seq, place }) {
   else client.open(name, root || seq);
 }
 
+/**
+ * Returns a key that changes when the user opens another conversation. On a rename, the address follows and the key
+ * stays, so that the field in which the user is typing keeps its focus and caret.
+ */
+function useConversationKey(name) {
+  const shown = useRef({ name, key: 0 });
+  if (shown.current.name !== name) shown.current = { name, key: shown.current.key + 1 };
+  const follow = (from, to) => {
+    if (parseAddress(location.hash).name !== from) return;
+    if (shown.current.name === from) shown.current.name = to;
+    go(movedAddress(location.hash, to), { replace: true });
+  };
+  useLayoutEffect(() => client.onRenamed(follow), []);
+  return shown.current.key;
+}
+
 export function Chat({ address }) {
   const { page, name, seq, code } = address;
   const unread = useChat(alertCount);
   const first = useChat(state => page === 'list' && state.conversations[0]?.name);
   const heading = useChat(() => name && title(name));
   const showsOnlyList = page === 'list' && !WIDE.matches;
+  const conversationKey = useConversationKey(name);
   usePush();
   useLayoutEffect(followTyping, []);
 
@@ -116,7 +134,7 @@ export function Chat({ address }) {
       <div class="main">
         ${!showsOnlyList && html`<${UpdateOffer} /><${Announcement} />`}
         <${Offer} />
-        ${page === 'conversation' && html`<${Conversation} key=${name} name=${name} address=${address} />`}
+        ${page === 'conversation' && html`<${Conversation} key=${conversationKey} name=${name} address=${address} />`}
         ${page === 'search' && html`<${Search} query=${address.query} />`}
         ${page === 'mentions' && html`<${Mentions} />`}
         ${page === 'admin' && html`<${Admin} section=${address.section} item=${address.item} />`}

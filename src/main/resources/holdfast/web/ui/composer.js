@@ -40,7 +40,14 @@ export function useWriting(messages, name, root = null) {
   const box = root ? REPLY_BOX : MESSAGE_BOX;
   const isOwnDraft = one => one.type === 'SEND' && isDraft(one) && one.root === root;
   // The box keeps its record, so a draft that another tab begins later does not mix with it.
-  const key = useRef(unsentIn(client.state, name).findLast(isOwnDraft)?.key);
+  const key = useRef();
+  // The actions outlast a rename. A box that was opened by an alias finds its draft only then.
+  const to = useRef();
+  if (to.current !== name) {
+    const drafts = unsentIn(client.state, name).filter(isOwnDraft);
+    if (!drafts.some(one => one.key === key.current)) key.current = drafts.at(-1)?.key;
+    to.current = name;
+  }
   const [chosen, setEditing] = useState(null);
   const opensHere = one => {
     const message = one.type === 'EDIT' && isDraft(one) && messages.find(({ seq }) => seq === one.payload.seq);
@@ -50,12 +57,12 @@ export function useWriting(messages, name, root = null) {
   // Memoized, so that a new object does not make every message render again.
   const actions = useMemo(() => {
     const compose = changes => {
-      key.current = client.compose(key.current, { ...changes, to: name, root });
+      key.current = client.compose(key.current, { ...changes, to: to.current, root });
       client.flush(); // The box must have its new text before the next key.
     };
     return {
       compose,
-      draft: () => unsentIn(client.state, name).find(one => one.key === key.current && isDraft(one)) ?? NO_DRAFT,
+      draft: () => unsentIn(client.state, to.current).find(one => one.key === key.current && isDraft(one)) ?? NO_DRAFT,
       resume: record => {
         if (record.root !== root || !isDraft(record)) return;
         if (record.type === 'EDIT') return setEditing(record.payload.seq);
@@ -74,12 +81,13 @@ export function useWriting(messages, name, root = null) {
       },
       editBox: `${box}-edit`,
       keepEdit: payload => {
-        client.compose(editOf(client.state, name, payload.seq)?.key, { type: 'EDIT', to: name, root, payload });
+        const changes = { type: 'EDIT', to: to.current, root, payload };
+        client.compose(editOf(client.state, to.current, payload.seq)?.key, changes);
         client.flush();
         setEditing(payload.seq);
       },
       endEdit: seq => {
-        client.discard(editOf(client.state, name, seq)?.key);
+        client.discard(editOf(client.state, to.current, seq)?.key);
         client.flush();
         setEditing(null);
         focusMessageBox(box);
@@ -201,9 +209,14 @@ function MessageBox({ writing: { name, root, box: id, messages, editLast, action
     if (revealing.length > 0 && !(await askToReveal(revealing))) return;
     const answer = askAboutAll(name, text);
     if (answer && !(await answer)) return;
+    // While the room's details were loading, the user may have sent or changed the text, or begun the next message.
+    const now = actions.draft();
+    const written = now.payload.text ?? '';
+    if (now.key !== key || !written.startsWith(text)) return;
     const draft = { key, revealed: revealing.map(item => item.id) };
     const options = { replyTo: replyTo ?? root, isBroadcast, to: name, inThread: root !== null, draft };
     client.send(withEmoji(text.trimEnd()), options);
+    if (written !== text) compose({ payload: { text: written.slice(text.length) } });
     client.flush();
     setChoices(null);
   };

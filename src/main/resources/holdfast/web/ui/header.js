@@ -58,13 +58,7 @@ export function Head({ name, open, panel }) {
   // long title cannot push it out of view.
   const below = person
     ? presence
-    : [
-        room?.external && 'External people can read this room',
-        isGroup && open?.members ? readers(open) : heading !== name && name,
-        room?.topic,
-      ]
-        .filter(Boolean)
-        .join(' · ');
+    : [isGroup && open?.members ? readers(open) : heading !== name && name, room?.topic].filter(Boolean).join(' · ');
   return html`
     <header class="head">
       <${Back} name=${name} />
@@ -86,5 +80,6 @@ export function Head({ name, open, panel }) {
         aria-pressed=${panel === 'about'} onClick=${() => togglePanel(name, 'about', panel)}>
         <${Icon} name=${room ? 'people' : 'more'} />${room && html`<span>${room.memberCount}</span>`}
       </button>`}
+      ${room?.external && html`<p class="head-note">External people can read this room</p>`}
     </header>`;
 }

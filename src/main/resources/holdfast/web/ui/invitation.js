@@ -7,7 +7,13 @@ import { closeDialog, openPrompt, toast } from './layers.js';
 
 const NOT_VALID = 'This invitation is not valid or has expired.';
 
-const invitationText = ({ room, by, title }) => `${by ?? 'An operator'} invites you to ${title ?? room}`;
+const roomsOf = found => found.external_rooms ?? [found.room];
+
+function invitationText(found) {
+  const { room, by, title } = found;
+  const names = roomsOf(found).map(one => (one === room && title) || one);
+  return `${by ?? 'An operator'} invites you to ${new Intl.ListFormat('en-GB').format(names)}`;
+}
 
 /** Looks up an invite code. Returns { text, error }, where `text` says who invites the user to which room. */
 export function useInvitation(code) {
@@ -70,15 +76,18 @@ export async function followInvitation() {
     const found = await client.request('INVITATION', { invite_code: code });
     const { room } = found;
     if (!room) return;
-    const { rooms } = await client.request('ROOMS', { pattern: room, limit: 1 });
-    if (rooms[0]?.member) return isWanted() && go(conversationAddress(room));
-    openPrompt('Invitation to a room', html`<${Invitation} code=${code} room=${room} text=${invitationText(found)} />`);
+    const pages = await Promise.all(roomsOf(found).map(pattern => client.request('ROOMS', { pattern, limit: 1 })));
+    if (pages.every(({ rooms }) => rooms[0]?.member)) return isWanted() && go(conversationAddress(room));
+    openPrompt(
+      'Invitation to a room',
+      html`<${Invitation} code=${code} room=${room} text=${invitationText(found)} isOne=${pages.length === 1} />`,
+    );
   } catch (failure) {
     showFailure(failure);
   }
 }
 
-function Invitation({ code, room, text }) {
+function Invitation({ code, room, text, isOne }) {
   const join = async () => {
     closeDialog();
     const isWanted = beginNavigation();
@@ -90,7 +99,7 @@ function Invitation({ code, room, text }) {
     }
   };
   return html`
-    <p>${text}. Its members will see your name.</p>
-    <div class="buttons"><button type="button" class="button primary" onClick=${join}>Join the room</button><button
+    <p>${text}. ${isOne ? 'Its' : 'Their'} members will see your name.</p>
+    <div class="buttons"><button type="button" class="button primary" onClick=${join}>${isOne ? 'Join the room' : 'Join the rooms'}</button><button
       type="button" class="button quiet" onClick=${closeDialog}>Cancel</button></div>`;
 }

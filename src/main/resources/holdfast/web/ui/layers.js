@@ -98,8 +98,22 @@ export const openPopup = (anchor, content, { label, onToggle = null }) =>
 export const closePopup = () => set('popup', null);
 export const isPopupOpen = () => open.popup !== null;
 
-/** Shows a message for a few seconds, such as why an action failed. */
-export const toast = text => set('toast', { text });
+/** The section or form in which the user has last pressed a button. */
+let actedIn = null;
+
+/**
+ * Shows a message for a few seconds, such as why an action failed. The user's next action in the same section or form
+ * ends it, because that may be the retry.
+ */
+export const toast = text => set('toast', { text, origin: actedIn });
+
+function onAction(event) {
+  const { type, target, detail } = event;
+  if (detail > 1 || !(type === 'submit' || target.closest?.('button, input[type=checkbox]'))) return;
+  actedIn = target.closest('section') ?? target.closest('form');
+  if (actedIn && open.toast?.origin === actedIn) set('toast', null);
+}
+for (const type of ['click', 'submit']) addEventListener(type, onAction, true);
 
 /** Shows a menu. Each item is { label, icon, danger, run }; falsy items are skipped. */
 export const openMenu = (anchor, label, items, { onToggle = null } = {}) =>

@@ -10,14 +10,15 @@ import { client } from './client.js';
  *
  * @param {string} username
  * @param {string} [successor]
+ * @param {boolean} [deletion] Whether the account is deleted rather than disabled.
  * @returns {Promise<Preview>}
  */
-export async function loadPreview(username, successor) {
+export async function loadPreview(username, successor, deletion) {
   const items = [];
   /** @type {Protocol.Responses['PREVIEW_HAND_OVER'] | undefined} */
   let page;
   do {
-    page = await client.request('PREVIEW_HAND_OVER', { username, successor, after: page?.next });
+    page = await client.request('PREVIEW_HAND_OVER', { username, successor, deletion, after: page?.next });
     items.push(...page.items);
   } while (page.next);
   return { ...page, items, successor };
@@ -33,15 +34,16 @@ export function describe({ type, room, username, to, shared }) {
 }
 
 /**
- * Lists the webhooks and bots of a user who is about to delete their account.
+ * Lists the rooms, webhooks and bots of a user who is about to delete their account. The rooms that can be deleted
+ * with it have their own list.
  *
  * @param {{ me: string }} props
  */
-export function OwnIntegrations({ me }) {
+export function OwnHandOver({ me }) {
   const [items, setItems] = useState(/** @type {Protocol.HandOverItem[]} */ ([]));
   useEffect(() => {
-    loadPreview(me).then(
-      preview => setItems(preview.items.filter(({ type }) => type !== 'room')),
+    loadPreview(me, undefined, true).then(
+      preview => setItems(preview.items.filter(({ messages }) => messages === undefined)),
       // An external account has no list, and a server may not have been upgraded yet.
       () => setItems([]),
     );
@@ -49,7 +51,7 @@ export function OwnIntegrations({ me }) {
   return (
     items.length > 0 &&
     html`
-      <ul class="activity" aria-label="Your webhooks and bots">${items.map(item => html`<li>${describe(item)}</li>`)}</ul>
-      <p class="hint">To keep them, first ask an administrator or operator to hand them to a successor.</p>`
+      <ul class="activity" aria-label="Your rooms, webhooks and bots">${items.map(item => html`<li>${describe(item)}</li>`)}</ul>
+      <p class="hint">To choose who gets a room, first make that person an owner. An administrator or operator can also hand everything to a successor.</p>`
   );
 }

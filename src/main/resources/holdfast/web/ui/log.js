@@ -19,7 +19,7 @@ const GROUP_MS = 5 * 60 * 1000; // Messages from one sender within this time are
 const SEEN_DELAY_MS = 150;
 const ROW_HEIGHT_MIN = 26; // In px.
 // The fields of the open conversation that this component renders.
-const SHOWN = ['pins', 'messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUnread', 'room', 'jump'];
+const SHOWN = ['name', 'pins', 'messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUnread', 'room', 'jump'];
 // The fields of the state that decide what can be marked as read.
 const WATCHED = ['mentions', 'conversations'];
 
@@ -93,7 +93,7 @@ export class Log extends Component {
   componentDidUpdate(previous, _, anchor) {
     const { open, address, root } = this.props;
     const isMoved = address.place ? address.seq !== previous.address.seq : address.seq;
-    if (previous.address !== address && isMoved) this.place();
+    if (previous.address !== address && isMoved && previous.open.name === open.name) this.place();
     else if (anchor?.row.isConnected) this.scrollTo(anchor.row.offsetTop - anchor.offset);
     const hasArrivals = ['messages', 'hasNewer', 'firstUnread'].some(name => open[name] !== previous.open[name]);
     // The user may be reading on another device.

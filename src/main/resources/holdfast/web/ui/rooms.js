@@ -61,8 +61,8 @@ const ONLY_INVITED = 'Your account is external: you can join only the rooms to w
 const POSTING = { moderators: 'read-only', nobody: 'archived' };
 
 /** A room's icon, title, name and topic, for a list row. */
-export function RoomSummary({ room }) {
-  const details = [room.title && room.room, POSTING[room.posting], room.topic].filter(Boolean).join(' · ');
+export function RoomSummary({ room, note = '' }) {
+  const details = [note, room.title && room.room, POSTING[room.posting], room.topic].filter(Boolean).join(' · ');
   return html`
     <span class="sign"><${Icon} name=${room.private ? 'lock' : 'hash'} size=${16} /></span>
     <span class="choice-text"><b><bdi>${room.title ?? room.room}</bdi></b>${details && html`<small dir="auto">${details}</small>`}</span>`;

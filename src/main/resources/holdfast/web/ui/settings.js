@@ -5,7 +5,7 @@ import { client, errorMessage, useChat } from './client.js';
 import { Switch } from './about.js';
 import { askToConfirm } from './confirm.js';
 import { SolitaryRooms } from './delete-room.js';
-import { OwnIntegrations } from './leaving.js';
+import { OwnHandOver } from './leaving.js';
 import { keepInView } from './in-view.js';
 import { closeDialog, focusOnMount, toast } from './layers.js';
 import { attempt } from './message.js';
@@ -264,7 +264,7 @@ function DeleteAccount({ me, isSso }) {
     <form class="form" onSubmit=${submit} ref=${keepInView}>
       <h3>Delete the account</h3>
       <p class="hint">This cannot be undone. You leave all rooms, and your username can never be used again. ${DELETED_WITH_ACCOUNT}</p>
-      <${OwnIntegrations} me=${me} />
+      <${OwnHandOver} me=${me} />
       <${SolitaryRooms} />
       ${!isSso && html`
         <${Username} name=${me} />

@@ -30,8 +30,11 @@ export function ThreadPanel({ open, isReplaying, address, ignored }) {
   useEffect(() => {
     if (thread && !(isReady && thread.messages.some(message => message.seq === reply))) client.openThread(root, reply);
   }, [reply]);
+  const lastName = useRef(name);
   useLayoutEffect(() => {
-    if (!isTouchScreen()) focusMessageBox(REPLY_BOX);
+    // A rename changes the address too, while the user may be typing elsewhere.
+    if (!isTouchScreen() && lastName.current === name) focusMessageBox(REPLY_BOX);
+    lastName.current = name;
   }, [address]);
   useEffect(() => {
     if (isTouchScreen() && document.activeElement.id !== REPLY_BOX) heading.current.focus();

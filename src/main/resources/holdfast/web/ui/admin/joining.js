@@ -1,7 +1,8 @@
 // Administration: adding people to a room, and the rooms that new accounts join.
 
-import { html, useState } from '/lib/preact.js';
+import { html, useEffect, useState } from '/lib/preact.js';
 import { Switch } from '../about.js';
+import { client } from '../client.js';
 import { askToConfirm } from '../confirm.js';
 import { useOneAtATime, useRequest } from '../panel.js';
 import { count } from '../parts.js';
@@ -86,6 +87,25 @@ export function AddPeople({ name, onAdded }) {
       </div>
       ${result && html`<${Outcome} result=${result} />`}
     </section>`;
+}
+
+/**
+ * Returns the default rooms among those up to the name `last`. Only ALL_ROOMS reports them, and it lacks titles.
+ *
+ * @param {string | undefined} last
+ */
+export function useDefaultRooms(last) {
+  const [known, setKnown] = useState({ rooms: /** @type {string[]} */ ([]), upTo: '', more: true });
+  const isDue = known.more && last !== undefined && known.upTo < last;
+  useEffect(() => {
+    /** @param {Protocol.Responses['ALL_ROOMS']} page */
+    const add = ({ rooms, more }) => {
+      const found = rooms.filter(one => one.default).map(one => one.room);
+      setKnown({ rooms: [...known.rooms, ...found], upTo: rooms.at(-1)?.room ?? known.upTo, more });
+    };
+    if (isDue) client.request('ALL_ROOMS', { after: known.upTo || undefined }).then(add, () => {});
+  }, [isDue, known]);
+  return known.rooms;
 }
 
 /** @param {{ name: string }} props */

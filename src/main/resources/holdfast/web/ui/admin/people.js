@@ -36,7 +36,12 @@ function status(account) {
   if (account.disabled) return 'Disabled';
   if (account.unclaimed) return 'Imported, has not signed in yet';
   if (account.one_time_password) return 'Has a one-time password';
-  const seen = account.online ? 'online' : `seen ${relativeTime(account.last_seen)}`;
+  const isUnused = account.kind === 'bot' && account.last_seen === account.created;
+  const seen = account.online
+    ? 'online'
+    : isUnused
+      ? 'has not signed in yet'
+      : `seen ${relativeTime(account.last_seen)}`;
   if (account.kind === 'bot')
     return `${account.responsible ? `Bot of ${account.responsible}` : 'Bot without a responsible person'}, ${seen}`;
   return `${account.administrator ? 'Administrator' : account.guest ? 'Guest' : 'Member'}, ${seen}`;

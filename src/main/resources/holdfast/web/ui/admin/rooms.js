@@ -12,18 +12,20 @@ import { RoomSummary } from '../rooms.js';
 import { usePages, useRequest } from '../panel.js';
 import { count } from '../parts.js';
 import { change } from './change.js';
-import { AddPeople, DefaultRoom } from './joining.js';
+import { AddPeople, DefaultRoom, useDefaultRooms } from './joining.js';
 
 export const Rooms = ({ item }) => (item ? html`<${Room} name=${'#' + item} />` : html`<${AllRooms} />`);
 
 function AllRooms() {
   const { items, end } = usePages('ROOMS', {}, 'rooms', page => page.more && { after: page.rooms.at(-1).room });
+  const defaults = useDefaultRooms(items?.at(-1)?.room);
   return html`
     <section>
       <p class="hint">Administrators see private rooms only if they are members.</p>
       <ul class="choose">
         ${items?.map(room => html`
-          <li key=${room.room}><a class="choice" href=${adminAddress('rooms', room.room.slice(1))}><${RoomSummary} room=${room} />
+          <li key=${room.room}><a class="choice" href=${adminAddress('rooms', room.room.slice(1))}><${RoomSummary} room=${room}
+            note=${defaults.includes(room.room) ? 'Default room' : ''} />
             <small>${count(room.members, 'member')}</small></a></li>`)}
       </ul>
       ${end}
