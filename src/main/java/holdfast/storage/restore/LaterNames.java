@@ -46,6 +46,11 @@ public record LaterNames(
       List<StoredNames> newestFirst,
       Set<Long> registered,
       LaterAccounts later) {
+    // Keeping a name raises the command version, which would shut out servers that await an
+    // upgrade.
+    if (newestFirst.stream().noneMatch(StoredNames::reservesNames)) {
+      return NONE;
+    }
     List<Rename> accounts = new ArrayList<>();
     for (long id : later.accounts().keySet()) {
       List<String> before = backup.accounts().get(id);

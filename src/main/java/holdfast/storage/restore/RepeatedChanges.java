@@ -111,12 +111,13 @@ final class RepeatedChanges {
     erased.forEach(this::delete);
     partlyErased.forEach(this::delete);
     // An erasure that was completed came before the hold of any room that it changed. One that was
-    // not must stop at the holds again.
+    // not must stop at the holds again. Reasons in held rooms stay either way.
     held.forEach(room -> setHold(room, false));
-    erased.forEach(this::erase);
+    erased.forEach(account -> erase(account, /* mayFinish= */ false));
     held.forEach(room -> setHold(room, true));
+    erased.forEach(account -> erase(account, /* mayFinish= */ true));
     for (long account : partlyErased) {
-      erase(account);
+      erase(account, /* mayFinish= */ true);
       // This tells a second restore of the erasure.
       audit(AdminAction.Kind.DELETE_ACCOUNT, account, 0, AdminAction.WITH_MESSAGES);
     }
@@ -216,7 +217,9 @@ final class RepeatedChanges {
   }
 
   /// Does what `user delete --messages` does to a deleted account.
-  private void erase(long account) {
+  ///
+  /// @param mayFinish whether to erase its name and reasons, too
+  private void erase(long account, boolean mayFinish) {
     if (chat.account(account).filter(Account::isErased).isPresent()) {
       return;
     }
@@ -233,7 +236,7 @@ final class RepeatedChanges {
     }
     write(
         new Command.EraseAccount(
-            time, OPERATOR, account, authors.roomsWithTexts(account), !hasHeld));
+            time, OPERATOR, account, authors.roomsWithTexts(account), mayFinish && !hasHeld));
   }
 
   /// Records the rooms that the repeated changes have closed, because their events do not stay.

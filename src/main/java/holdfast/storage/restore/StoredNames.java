@@ -16,7 +16,9 @@ import java.util.TreeMap;
 ///
 /// @param accounts the names of each account, by id
 /// @param rooms the open and closed rooms that were ever in use, by id
-record StoredNames(SortedMap<Long, List<String>> accounts, SortedMap<Long, Room> rooms) {
+/// @param reservesNames whether the cluster has reached command version 6
+record StoredNames(
+    SortedMap<Long, List<String>> accounts, SortedMap<Long, Room> rooms, boolean reservesNames) {
   private static final long OPEN = Long.MAX_VALUE;
 
   /// Derives the columns `closing` and `last_owners` as the migration to schema version 6 does.
@@ -67,7 +69,7 @@ record StoredNames(SortedMap<Long, List<String>> accounts, SortedMap<Long, Room>
                 row.getLong(4) == 0 ? OPEN : row.getLong(5),
                 ChatRows.ids(row.getString(6))))
         .forEach(room -> rooms.put(room.id(), room));
-    return new StoredNames(accounts, rooms);
+    return new StoredNames(accounts, rooms, hasAliases);
   }
 
   private static SortedMap<Long, List<String>> names(
