@@ -8,8 +8,8 @@ import holdfast.storage.sqlite.Sqlite;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /// @param webhooks the account that is responsible for each valid webhook, by the first half of its
 ///   digest
 public record LaterAccounts(
-    SortedMap<Long, Row> accounts, Map<Long, List<Long>> owners, Map<Long, Long> webhooks) {
+    NavigableMap<Long, Row> accounts, Map<Long, List<Long>> owners, Map<Long, Long> webhooks) {
   public static final LaterAccounts NONE = new LaterAccounts(new TreeMap<>(), Map.of(), Map.of());
 
   private static final String LAST_ERASURE =
@@ -53,7 +53,7 @@ public record LaterAccounts(
   }
 
   static LaterAccounts read(Sqlite sqlite) {
-    SortedMap<Long, Row> accounts = new TreeMap<>();
+    NavigableMap<Long, Row> accounts = new TreeMap<>();
     String kind =
         Schema.isAtLeast(sqlite, Schema.VERSION_1_6)
             ? "kind, responsible, " + LAST_ERASURE
@@ -99,7 +99,7 @@ public record LaterAccounts(
     if (newestFirst.isEmpty()) {
       return NONE;
     }
-    SortedMap<Long, Row> known = new TreeMap<>();
+    NavigableMap<Long, Row> known = new TreeMap<>();
     backup.accounts.forEach((id, earlier) ->
         newestFirst.stream()
             .filter(later -> later.continues(backup, id))

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -65,7 +65,7 @@ public record LaterNames(
     }
 
     Map<String, Room> holders = new HashMap<>();
-    SortedMap<Long, Room> laterRooms = new TreeMap<>();
+    NavigableMap<Long, Room> laterRooms = new TreeMap<>();
     for (StoredNames one : newestFirst) {
       one.holders().forEach(holders::putIfAbsent);
       one.rooms().forEach(laterRooms::putIfAbsent);

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /// The names in one database, from which [LaterNames] is computed. Each list of names is in the
@@ -18,7 +18,9 @@ import java.util.TreeMap;
 /// @param rooms the open and closed rooms that were ever in use, by id
 /// @param reservesNames whether the cluster has reached command version 6
 record StoredNames(
-    SortedMap<Long, List<String>> accounts, SortedMap<Long, Room> rooms, boolean reservesNames) {
+    NavigableMap<Long, List<String>> accounts,
+    NavigableMap<Long, Room> rooms,
+    boolean reservesNames) {
   private static final long OPEN = Long.MAX_VALUE;
 
   /// Derives the columns `closing` and `last_owners` as the migration to schema version 6 does.
@@ -46,13 +48,13 @@ record StoredNames(
 
   static StoredNames read(Sqlite sqlite) {
     boolean hasAliases = Schema.isAtLeast(sqlite, Schema.VERSION_1_6);
-    SortedMap<Long, List<String>> accounts = names(sqlite, "account", "username", hasAliases);
-    SortedMap<Long, List<String>> names = names(sqlite, "room", "name", hasAliases);
+    NavigableMap<Long, List<String>> accounts = names(sqlite, "account", "username", hasAliases);
+    NavigableMap<Long, List<String>> names = names(sqlite, "room", "name", hasAliases);
     String isImported =
         Schema.isAtLeast(sqlite, Schema.VERSION_1_1)
             ? "id IN (SELECT high FROM import_item WHERE low = 0)"
             : "0";
-    SortedMap<Long, Room> rooms = new TreeMap<>();
+    NavigableMap<Long, Room> rooms = new TreeMap<>();
     sqlite
         .prepare(
             "SELECT id, private, "
@@ -72,7 +74,7 @@ record StoredNames(
     return new StoredNames(accounts, rooms, hasAliases);
   }
 
-  private static SortedMap<Long, List<String>> names(
+  private static NavigableMap<Long, List<String>> names(
       Sqlite sqlite, String table, String column, boolean hasAliases) {
     List<String> queries = new ArrayList<>();
     if (hasAliases) {
@@ -80,7 +82,7 @@ record StoredNames(
           "SELECT %1$s, name FROM former_name WHERE %1$s <> 0 ORDER BY id".formatted(table));
     }
     queries.add("SELECT id, %s FROM %s".formatted(column, table));
-    SortedMap<Long, List<String>> names = new TreeMap<>();
+    NavigableMap<Long, List<String>> names = new TreeMap<>();
     for (String query : queries) {
       sqlite
           .prepare(query)
