@@ -142,11 +142,11 @@ final class WebPageRenameIT {
 
       anna.page().evaluate("window.isOffline = true; socket.close()");
       operator.ok("REMOVE_ACCOUNT", "{'username':'vera'}");
-      String after = "";
-      for (JsonNode step;
-          (step = operator.ok("REMOVE_MESSAGES", "{'username':'vera'%s}".formatted(after)))
-              .has("next"); ) {
-        after = ",'after':" + step.get("next");
+      JsonNode step = operator.ok("REMOVE_MESSAGES", "{'username':'vera'}");
+      while (step.has("next")) {
+        step =
+            operator.ok(
+                "REMOVE_MESSAGES", "{'username':'vera','after':%s}".formatted(step.get("next")));
       }
       anna.page().evaluate("window.isOffline = false");
       anna.page()

@@ -87,12 +87,11 @@ final class NamesAndMarksTest {
   void externalSenderIsMarkedExceptInAScript(Mode mode) throws Exception {
     TestUser user = servers.newUser("fay");
     TestUser external = servers.newUser("eve");
-    String to = "{'to':'@%s','text':'%s'}";
     String mark = mode == Mode.PIPE ? "" : " (external)";
     try (RawClient eve = servers.as(external, 1);
         RawClient operator = servers.operator(1);
         RunningConsole console = new RunningConsole(servers.port(1), user.name(), mode)) {
-      eve.ok("SEND", to.formatted(user.name(), "first"));
+      eve.ok("SEND", "{'to':'@%s','text':'%s'}".formatted(user.name(), "first"));
       console.type("/query " + external.name());
       assertMentions(plain(console.await("first")), external.name() + ": first");
 
