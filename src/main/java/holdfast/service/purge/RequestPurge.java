@@ -23,7 +23,12 @@ public final class RequestPurge implements Workers.Work {
   /// The least number of requests per step while clients write.
   static final int BUSY_REQUESTS = 128;
 
-  static final Duration BUSY_INTERVAL = Duration.ofMillis(200);
+  /// A step takes a few milliseconds, so fewer than one write in a hundred meets one.
+  static final Duration BUSY_INTERVAL = Duration.ofSeconds(1);
+
+  /// The interval while clients write so much that a step would otherwise be long.
+  static final Duration HEAVY_INTERVAL = Duration.ofMillis(200);
+
   static final int QUIET_REQUESTS = 256;
   static final Duration QUIET_INTERVAL = Duration.ofMillis(10);
 
@@ -46,6 +51,8 @@ public final class RequestPurge implements Workers.Work {
 
   /// The state from which the last step of this pass was proposed.
   private Optional<Clearable> proposedFrom = Optional.empty();
+
+  private int proposedRequests;
 
   // Cluster times.
   private long proposedMs;
@@ -73,7 +80,7 @@ public final class RequestPurge implements Workers.Work {
       Optional<Clearable> due = reads.run(view -> view.retention().clearable(now, requestAgeMs));
       if (due.isPresent()) {
         proposeUnlessInFlight(due.get(), now);
-        return (now < busyUntilMs ? BUSY_INTERVAL : QUIET_INTERVAL).toNanos();
+        return interval(now).toNanos();
       }
     } catch (RuntimeException e) {
       if (Thread.currentThread().isInterrupted()) {
@@ -83,6 +90,13 @@ public final class RequestPurge implements Workers.Work {
     }
     nextPassMs = now + requestAgeMs / PASSES;
     return POLL_INTERVAL.toNanos();
+  }
+
+  private Duration interval(long now) {
+    if (now >= busyUntilMs) {
+      return QUIET_INTERVAL;
+    }
+    return proposedRequests > QUIET_REQUESTS ? HEAVY_INTERVAL : BUSY_INTERVAL;
   }
 
   /// Returns whether this is the primary, and every member has a vote. The `DedupFreeze` alone
@@ -104,11 +118,11 @@ public final class RequestPurge implements Workers.Work {
       busyUntilMs = now + QUIET_AFTER.toMillis();
     }
     // Under heavy load, clear twice as fast as clients write.
-    int requests =
+    proposedRequests =
         now < busyUntilMs
             ? Math.clamp(2 * others, BUSY_REQUESTS, Command.Clear.REQUESTS_MAX)
             : QUIET_REQUESTS;
-    propose.accept(new Command.Clear(0, requests));
+    propose.accept(new Command.Clear(0, proposedRequests));
     proposedFrom = Optional.of(due);
     proposedMs = now;
   }

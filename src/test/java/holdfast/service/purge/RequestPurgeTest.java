@@ -93,7 +93,7 @@ final class RequestPurgeTest {
   void stepsAreRareWhileClientsWriteButOutpaceThem() {
     assertEquals(RequestPurge.QUIET_INTERVAL, stepAfter(0));
     assertEquals(RequestPurge.BUSY_INTERVAL, stepAfter(1));
-    assertEquals(RequestPurge.BUSY_INTERVAL, stepAfter(500));
+    assertEquals(RequestPurge.HEAVY_INTERVAL, stepAfter(500));
     assertEquals(RequestPurge.BUSY_INTERVAL, stepAfter(0));
     now += RequestPurge.QUIET_AFTER.toMillis();
     assertEquals(RequestPurge.QUIET_INTERVAL, stepAfter(0));
