@@ -299,6 +299,7 @@ final class OpenConversationTest {
           case ClientRequest.History _,
               ClientRequest.Rooms _,
               ClientRequest.Users _,
+              ClientRequest.Members _,
               ClientRequest.Invitation _,
               ClientRequest.JoinRoom _,
               ClientRequest.CreateRoom _,
