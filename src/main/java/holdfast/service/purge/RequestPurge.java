@@ -23,10 +23,11 @@ public final class RequestPurge implements Workers.Work {
   /// The least number of requests per step while clients write.
   static final int BUSY_REQUESTS = 128;
 
-  /// A step takes a few milliseconds, so fewer than one write in a hundred meets one.
+  /// The step interval under light write load. It keeps steps out of the 99th percentile of write
+  /// latency.
   static final Duration BUSY_INTERVAL = Duration.ofSeconds(1);
 
-  /// The interval while clients write so much that a step would otherwise be long.
+  /// The step interval under heavy write load. It keeps each batch small.
   static final Duration HEAVY_INTERVAL = Duration.ofMillis(200);
 
   static final int QUIET_REQUESTS = 256;
@@ -52,6 +53,7 @@ public final class RequestPurge implements Workers.Work {
   /// The state from which the last step of this pass was proposed.
   private Optional<Clearable> proposedFrom = Optional.empty();
 
+  /// The batch size of the last step. A size above `QUIET_REQUESTS` indicates heavy write load.
   private int proposedRequests;
 
   // Cluster times.
