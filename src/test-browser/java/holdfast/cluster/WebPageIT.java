@@ -16,6 +16,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.FilePayload;
 import holdfast.protocol.FreePorts;
+import holdfast.protocol.RawClient;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -481,6 +482,29 @@ final class WebPageIT {
       assertThat(alice.page().locator("html[data-theme=dark]")).hasCount(1);
       Page cluster = browsers.open(visitor, address(servers, 1) + "/cluster");
       cluster.getByRole(AriaRole.TABLE).first().waitFor();
+      assertConsoleIsClean();
+      servers.passed();
+    }
+  }
+
+  @Test
+  void aLongAnnouncementScrollsAndLeavesTheConversationInView() throws Exception {
+    try (ServerProcesses servers = cluster(1);
+        RawClient operator = servers.operator(1)) {
+      ChatPage alice = enter(browsers.phone(), address(servers, 1), "alice");
+      alice.enterRoom("#town");
+      alice.textbox("Message").fill("hello");
+      alice.button("Send").tap();
+      alice.seesConfirmed("hello");
+      alice.page().setViewportSize(360, 480);
+      operator.ok("ANNOUNCE", "{'text':'%s'}".formatted("We move on Monday. ".repeat(50)));
+      Locator text = alice.page().getByText("We move on Monday.");
+      text.waitFor();
+      assertThat(alice.textbox("Message")).isInViewport();
+      assertThat(alice.log().getByText("hello")).isInViewport();
+      text.hover();
+      alice.page().mouse().wheel(0, 100);
+      alice.page().waitForFunction("text => text.scrollTop > 0", text.elementHandle());
       assertConsoleIsClean();
       servers.passed();
     }
