@@ -566,6 +566,36 @@ final class WebPageIT {
     }
   }
 
+  /// Rejects what Chromium rejects if cookies are blocked, and records the notifications' titles.
+  private static final String BLOCK_COOKIES =
+      """
+      const deny = () => Promise.reject(new DOMException('denied', 'SecurityError'));
+      Object.assign(LockManager.prototype, { request: deny, query: deny });
+      Object.assign(ServiceWorkerContainer.prototype, { register: deny, getRegistration: deny });
+      window.rings = [];
+      window.Notification = Object.assign(function (title) { rings.push(title); }, { permission: 'granted' });
+      Notification.requestPermission = async () => 'granted';
+      """;
+
+  @Test
+  void anOpenPageNotifiesAlthoughCookiesAreBlocked() throws Exception {
+    try (ServerProcesses servers = cluster(1)) {
+      BrowserContext visitor = browsers.visitor();
+      visitor.addInitScript(BLOCK_COOKIES);
+      ChatPage alice = enter(visitor, address(servers, 1), "alice");
+      alice.enterRoom("#town");
+      alice.enterRoom("#tower");
+      alice.button("Settings of alice").click();
+      alice.page().getByLabel("On this device").click();
+      alice.page().getByText("only while this page is open").waitFor();
+      ChatPage bob = enter(browsers.visitor(), address(servers, 1), "bob");
+      bob.enterRoom("#town");
+      bob.say("@alice lunch?");
+      alice.page().waitForFunction("() => rings.includes('bob in #town')");
+      servers.passed();
+    }
+  }
+
   /// Records the notifications that the browser would show.
   private static final String RECORD_NOTIFICATIONS =
       """

@@ -19,6 +19,9 @@ const NOTIFIED_LOCK_MS = 5000; // Long enough for all other tabs to receive the 
 const NOTIFIED = 'notified'; // Name of a cache that is shared with worker.js.
 const UNREADABLE = ['NOT_A_MEMBER', 'NO_SUCH_ROOM', 'NO_SUCH_USER'];
 
+/** Resolves to the service worker's registration, if any. A browser that blocks cookies rejects the request. */
+const registration = () => navigator.serviceWorker?.getRegistration().catch(() => null);
+
 export const canNotify = () => 'Notification' in globalThis;
 // Returns whether notifications are turned on. The permission is checked last, because reading it requires a call to
 // another browser process.
@@ -120,7 +123,7 @@ async function subscribe() {
  * reachable.
  */
 async function unsubscribe() {
-  const worker = await navigator.serviceWorker?.getRegistration();
+  const worker = await registration();
   const old = await worker?.pushManager?.getSubscription();
   await old?.unsubscribe();
   if (old && client.state.me) await client.request('SET_PUSH', {}, { write: true });
@@ -205,7 +208,7 @@ function enqueue(change) {
 const ofPage = new Map();
 
 async function allNotifications() {
-  const worker = await navigator.serviceWorker?.getRegistration();
+  const worker = await registration();
   return [...ofPage.values(), ...((await worker?.getNotifications()) ?? [])];
 }
 
@@ -219,7 +222,7 @@ async function closeNotifications(name) {
 
 async function isShown(name, message) {
   const place = isInMainView(name, message) ? name : `${name}/${message.root}`;
-  const { held: locks = [] } = (await navigator.locks?.query()) ?? {};
+  const { held: locks = [] } = (await navigator.locks?.query().catch(() => null)) ?? {};
   return held.includes(place) || locks.some(lock => lock.name === lockName(place));
 }
 
@@ -316,7 +319,7 @@ async function show(name, heading, { text, edited }, address, sound) {
     icon: '/icon.png',
     data: { address: '/' + address, edited },
   };
-  const worker = await navigator.serviceWorker?.getRegistration();
+  const worker = await registration();
   if (worker?.active) {
     await worker.showNotification(heading, options);
     return;
