@@ -163,14 +163,22 @@ final class DailyBackupTest {
     String otherHash = "0".repeat(64);
     Files.writeString(BackupChecksum.fileOf(incomplete.getFirst()), otherHash + "  name\n");
     Files.move(away, original);
+    Path complete = Path.of(incomplete.getFirst().toString().replace(".incomplete.", "."));
+    // The server then finds the mismatch, and makes another backup. Names differ by the second.
+    long writtenMs = Files.getLastModifiedTime(incomplete.getFirst()).toMillis();
+    await().until(() -> System.currentTimeMillis() > writtenMs + 1000);
     try (TestServers servers = startWithBackups();
         RawClient client = servers.client(1)) {
+      await().until(() -> dailyBackups(backups).size() == 2);
+      await().until(() -> !files(backups).toString().contains(".incomplete."));
       await().until(() -> lastBackup(client) > 0 && !warning(client).contains("backup"));
     }
-    Path complete = Path.of(incomplete.getFirst().toString().replace(".incomplete.", "."));
     Path checksum = BackupChecksum.fileOf(complete);
     assertEquals(otherHash + "  " + complete.getFileName() + "\n", Files.readString(checksum));
-    assertEquals(Set.of(complete, checksum, backups.resolve("files")), Set.copyOf(files(backups)));
+    Path next = dailyBackups(backups).getLast();
+    assertEquals(
+        Set.of(complete, checksum, next, BackupChecksum.fileOf(next), backups.resolve("files")),
+        Set.copyOf(files(backups)));
     assertTrue(FileClient.copyIn(backups, id).isPresent());
   }
 

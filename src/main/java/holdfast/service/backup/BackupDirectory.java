@@ -20,12 +20,17 @@ import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The directory of the daily backups. A backup's file name contains its start time, so that the
 /// newest backup can be found after a restart, and by other servers that share the directory.
@@ -44,6 +49,8 @@ final class BackupDirectory {
   /// due. Without it, each restart and each server that shares the directory would delete one more.
   private static final String SKIPPED = "skipped";
 
+  private static final Logger log = LoggerFactory.getLogger(BackupDirectory.class);
+
   private final Path directory;
   private final String prefix;
   private final InstantSource clock;
@@ -51,6 +58,12 @@ final class BackupDirectory {
   /// The cluster that each backup was taken from. It is cached because the directory is listed
   /// every minute.
   private final Map<Backup, Optional<Origin>> origins = new HashMap<>();
+
+  /// Whether each backup that was verified since `verifiedDue` matches its checksum. It is cached
+  /// for a day because a failed deletion is retried every minute.
+  private final Map<Backup, Boolean> verified = new HashMap<>();
+
+  private long verifiedDue;
 
   /// A daily backup.
   record Backup(Path file, Instant startTime, boolean isComplete) {
@@ -166,14 +179,13 @@ final class BackupDirectory {
   /// [BackupExpiry#expired].
   void prune(BackupExpiry expiry, BackupExpiry.Elsewhere elsewhere, boolean isSkipped)
       throws IOException {
-    List<BackupExpiry.Stored> stored =
-        newestFirst().stream()
-            .map(backup ->
-                new BackupExpiry.Stored(
-                    backup, canRead(backup.file()), BackupFiles.originOf(backup.file())))
-            .toList();
     long now = clock.millis();
     FileTime due = FileTime.fromMillis(expiry.schedule().due(now));
+    if (due.toMillis() != verifiedDue) {
+      verifiedDue = due.toMillis();
+      verified.clear();
+    }
+    List<BackupExpiry.Stored> stored = inspect(expiry.clusterId());
     Path marker = directory.resolve("." + prefix + SKIPPED);
     boolean makesRoom =
         isSkipped && !(Files.exists(marker) && Files.getLastModifiedTime(marker).equals(due));
@@ -191,6 +203,34 @@ final class BackupDirectory {
     if (!present.isEmpty()) {
       BackupFiles.prune(files, present, usersOfFiles());
     }
+  }
+
+  /// Lists the backups, and verifies the newest complete one of each cluster, because expiry may
+  /// keep only that one. If it is corrupt, it counts as unreadable, and the next is verified.
+  private List<BackupExpiry.Stored> inspect(String clusterId) throws IOException {
+    List<BackupExpiry.Stored> stored = new ArrayList<>();
+    Set<String> clustersWithIntactBackup = new HashSet<>();
+    for (Backup backup : newestFirst()) {
+      Optional<Origin> origin = BackupFiles.originOf(backup.file());
+      String cluster = origin.map(Origin::clusterId).orElse(clusterId);
+      boolean isReadable = canRead(backup.file());
+      if (isReadable && backup.isComplete() && !clustersWithIntactBackup.contains(cluster)) {
+        isReadable = verified.computeIfAbsent(backup, BackupDirectory::matchesChecksum);
+        if (isReadable) {
+          clustersWithIntactBackup.add(cluster);
+        }
+      }
+      stored.add(new BackupExpiry.Stored(backup, isReadable, origin));
+    }
+    return stored;
+  }
+
+  private static boolean matchesChecksum(Backup backup) {
+    BackupChecksum checksum = BackupChecksum.compare(backup.file());
+    if (checksum.failed()) {
+      log.warn("daily backup: {}", checksum.text());
+    }
+    return !checksum.failed();
   }
 
   private static boolean canRead(Path file) {
@@ -216,11 +256,13 @@ final class BackupDirectory {
     return Files.isDirectory(BackupFiles.beside(backup).root());
   }
 
-  /// Returns the daily backups, except those that were taken from another cluster of the same name.
+  /// Returns the daily backups, except those that were taken from another cluster of the same name,
+  /// and those that `prune` has found to be corrupt. Other servers must not rely on either.
   List<Backup> newestFirst(String clusterId) throws IOException {
     List<Backup> all = newestFirst();
     origins.keySet().retainAll(all);
     return all.stream()
+        .filter(backup -> verified.getOrDefault(backup, true))
         .filter(backup ->
             origins
                 .computeIfAbsent(backup, _ -> BackupFiles.originOf(backup.file()))

@@ -29,6 +29,7 @@ import java.util.TreeSet;
 record BackupExpiry(String clusterId, int keep, BackupSchedule schedule) {
   /// A backup in this server's directory.
   ///
+  /// @param isReadable false also if it is corrupt and has no newer, intact successor
   /// @param origin empty if it is unknown; the backup then counts as one of this cluster
   record Stored(Backup backup, boolean isReadable, Optional<Origin> origin) {
     long time() {

@@ -8,6 +8,7 @@ import holdfast.chat.model.StoredFile;
 import holdfast.config.ServerConfig.BackupConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.FileDirectory;
+import holdfast.storage.restore.BackupChecksum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +34,11 @@ final class BackupDirectoryTest {
         new BackupExpiry("cluster", keep, new BackupSchedule(new ServerId(1), 3, 0)),
         new BackupExpiry.Elsewhere(Set.of(), 0),
         false);
+  }
+
+  private static Path writeChecksum(Path backup) throws IOException {
+    byte[] hash = Digest.sha256().digest(Files.readAllBytes(backup));
+    return Files.writeString(BackupChecksum.fileOf(backup), HexFormat.of().formatHex(hash));
   }
 
   @Test
@@ -65,7 +72,7 @@ final class BackupDirectoryTest {
     Path yesterday = Files.createFile(directory.resolve("chat-20261221-230000.incomplete.backup"));
     Path before = Files.createFile(directory.resolve("chat-20261220-030000.backup"));
     Files.createFile(directory.resolve("chat-20261219-030000.backup"));
-    Path kept = Files.createFile(directory.resolve("chat-20261220-030000.backup.sha256"));
+    Path kept = writeChecksum(before);
     Path rotated = Files.createFile(directory.resolve("chat-20261219-030000.backup.sha256"));
     BackupDirectory backups = new BackupDirectory(new BackupConfig(directory, 3, 3), "chat", CLOCK);
 
@@ -110,6 +117,32 @@ final class BackupDirectoryTest {
         assertEquals(6 - day, backups.newestFirst().size());
       }
     }
+  }
+
+  @Test
+  void skippedDaysKeepTheLastIntactBackupIfTheNewestIsCorrupt() throws IOException {
+    for (int day = 1; day <= 7; day++) {
+      writeChecksum(
+          Files.createFile(directory.resolve("chat-2026120%d-030000.backup".formatted(day))));
+    }
+    Path corrupt = directory.resolve("chat-20261207-030000.backup");
+    AtomicReference<Instant> now = new AtomicReference<>(CLOCK.instant());
+    BackupDirectory backups =
+        new BackupDirectory(new BackupConfig(directory, 3, 7), "chat", now::get);
+
+    for (int day = 0; day < 10; day++) {
+      backups.prune(
+          new BackupExpiry("cluster", 7, new BackupSchedule(new ServerId(1), 3, 0)),
+          new BackupExpiry.Elsewhere(Set.of(), 0),
+          true);
+      Files.writeString(corrupt, "changed after it was first verified");
+      now.set(now.get().plus(Duration.ofDays(1)));
+    }
+
+    assertEquals(
+        List.of(directory.resolve("chat-20261206-030000.backup")),
+        backups.newestFirst("cluster").stream().map(BackupDirectory.Backup::file).toList());
+    assertTrue(Files.exists(corrupt));
   }
 
   @Test
