@@ -78,8 +78,12 @@ final class InUseMarker implements Workers.Work {
                 .formatted(sign, config.dataDir()));
   }
 
-  static boolean exists(ServerConfig config) {
-    return files(config).stream().anyMatch(Files::exists);
+  /// Returns whether a marker was written for the cluster whose first account was created at
+  /// `firstAccountTime`, which is 0 without accounts. An older marker is from an earlier cluster.
+  static boolean isWrittenSince(ServerConfig config, long firstAccountTime) {
+    return firstAccountTime > 0
+        && files(config).stream()
+            .anyMatch(file -> file.toFile().lastModified() >= firstAccountTime);
   }
 
   /// With `web.url`, a reverse proxy may publish a port on loopback.

@@ -152,7 +152,12 @@ public final class Server implements AutoCloseable {
     // A database that is being rebuilt shows the past, such as a backup of an earlier release.
     int commandVersion = store.replayTarget() > 0 ? 0 : store.chat().commandVersion();
     Exposure exposure =
-        ServerExposure.of(config, self, commandVersion, store.storedLog(configured).memberships());
+        ServerExposure.of(
+            config,
+            self,
+            commandVersion,
+            store.storedLog(configured).memberships(),
+            store.reads()::firstAccountTime);
     inUse =
         new InUseMarker(
             config,

@@ -10,6 +10,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import java.net.URI;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /// Derives a server's [Exposure] at startup.
@@ -18,8 +19,13 @@ final class ServerExposure {
 
   /// @param commandVersion that of the server's database, or 0 if it is unknown
   /// @param stored the memberships in its log, which still have the addresses of the last run
+  /// @param firstAccountTime when the oldest account was created; read only during an upgrade
   static Exposure of(
-      ServerConfig config, ServerId self, int commandVersion, List<Membership> stored) {
+      ServerConfig config,
+      ServerId self,
+      int commandVersion,
+      List<Membership> stored,
+      LongSupplier firstAccountTime) {
     boolean hasProxy =
         Stream.concat(config.web().url().stream(), config.web().urlOf(self).stream())
             .anyMatch(url -> !isLoopback(url));
@@ -35,7 +41,7 @@ final class ServerExposure {
     boolean wasOnNetwork =
         isUpgrade
             && isOnNetwork
-            && (InUseMarker.exists(config)
+            && (InUseMarker.isWrittenSince(config, firstAccountTime.getAsLong())
                 || (!stored.isEmpty()
                     && stored.getLast().members().stream()
                         .map(Member::host)

@@ -248,6 +248,11 @@ public final class Reads {
     return lookUp(ChatRows::accountCount);
   }
 
+  /// Returns when the oldest account was created, in ms since the epoch, or 0 if there is none.
+  public long firstAccountTime() {
+    return lookUp(ChatRows::firstAccountTime);
+  }
+
   public Optional<Account> account(long id) {
     return lookUp(rows -> rows.account(id));
   }

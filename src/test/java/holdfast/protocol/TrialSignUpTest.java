@@ -14,6 +14,7 @@ import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Processes;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests who may sign up while no registration mode is chosen. With `web.url`, clients of the web
@@ -117,6 +119,28 @@ final class TrialSignUpTest {
     Files.createFile(directory.resolve("servers.properties.in-use"));
     try (Server _ = restart(PUBLIC)) {
       assertOutsiderNeedsInvitation();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-60000, false", "500, true"})
+  void upgradeTrustsOnlyAMarkerThatWasWrittenAfterTheFirstAccount(long delayMs, boolean isOpen)
+      throws Exception {
+    // Without the preference that `restore` stores, this is a database that 1.5.0 has run.
+    Path database = restoreOldTrial();
+    deleteClusterPreferences(database);
+    try (Sqlite sqlite = Sqlite.openReadOnly(database, 256)) {
+      Files.setLastModifiedTime(
+          Files.createFile(directory.resolve("servers.properties.in-use")),
+          FileTime.fromMillis(sqlite.number("SELECT min(created) FROM account") + delayMs));
+    }
+    try (Server _ = restart(PUBLIC);
+        RawClient outsider = outsider()) {
+      if (isOpen) {
+        outsider.ok("REGISTER", TestServers.credentials("passerby"));
+      } else {
+        assertOutsiderNeedsInvitation();
+      }
     }
   }
 

@@ -128,6 +128,12 @@ public final class ChatRows {
     return main.query("SELECT count(*) FROM account").number();
   }
 
+  /// Returns when the oldest account was created, or 0 if there is none. An account that a salvage
+  /// has recreated has no such time.
+  public long firstAccountTime() {
+    return main.query("SELECT coalesce(min(created), 0) FROM account WHERE created > 0").number();
+  }
+
   public boolean isAdministrator(long account) {
     return main.query("SELECT count(*) FROM administrator WHERE account = ?").with(account).number()
         > 0;
