@@ -44,8 +44,8 @@ final class WebPageJoiningIT {
       assertThat(page.locator(".toast")).containsText("nobody");
       anna.textbox("Usernames to add").fill("crowd1, @crowd2");
       anna.button("Add these").tap();
-      assertEquals(0, page.locator(".toast").count());
       page.getByText("crowd2 is disabled.").waitFor();
+      assertEquals(0, page.locator(".toast").count());
       assertThat(page.getByLabel("Default room")).isChecked();
       assertEquals("", WebPageIT.findings(page), "adding people");
       page.screenshot(

@@ -41,8 +41,8 @@ final class WebPageRenameIT {
       anna.textbox("Room name").fill("lobby");
       anna.button("Rename").scrollIntoViewIfNeeded();
       anna.button("Rename").tap();
-      assertEquals(0, page.locator(".toast").count());
       assertThat(page).hasURL(Pattern.compile("#/lobby/about$"));
+      assertEquals(0, page.locator(".toast").count());
       page.navigate(address.resolve("/#/-/admin/people/anna").toString());
       anna.textbox("Account name").fill("anna.berg");
       anna.button("Rename").tap();
