@@ -42,6 +42,8 @@ final class WebPageJoiningIT {
       anna.textbox("Usernames to add").fill("nobody");
       anna.button("Add these").tap();
       assertThat(page.locator(".toast")).containsText("nobody");
+      // Two consecutive taps on the button would be a double click, which keeps the toast.
+      anna.textbox("Usernames to add").tap();
       anna.textbox("Usernames to add").fill("crowd1, @crowd2");
       anna.button("Add these").tap();
       page.getByText("crowd2 is disabled.").waitFor();

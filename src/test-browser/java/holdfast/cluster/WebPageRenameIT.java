@@ -38,6 +38,7 @@ final class WebPageRenameIT {
       anna.button("Rename").tap();
       assertThat(page.locator(".toast")).containsText("ops-team");
       screenshot(page, "rename-rejected");
+      anna.textbox("Room name").tap();
       anna.textbox("Room name").fill("lobby");
       anna.button("Rename").scrollIntoViewIfNeeded();
       anna.button("Rename").tap();
