@@ -55,6 +55,16 @@ final class WebPageReadingIT {
       })\
       """;
 
+  /// Returns the highest seq among the rows that end above a share of the list's height.
+  private static final String LOWEST_ROW =
+      """
+      (log, share) => {
+        const edge = log.getBoundingClientRect().top + log.clientHeight * share;
+        const rows = [...log.querySelectorAll('[data-seq]')].filter(row => row.getBoundingClientRect().bottom <= edge);
+        return Math.max(0, ...rows.map(row => Number(row.dataset.seq)));
+      }\
+      """;
+
   private static final String TALL = "tall\n".repeat(14);
   private static final int BACKLOG = 220;
   private static final int ROWS_PER_STEP = 5;
@@ -127,7 +137,7 @@ final class WebPageReadingIT {
     for (Step step : steps) {
       int start = position();
       run(step, true);
-      readOn();
+      readOn(start);
       ServerProcesses.await("reading on after " + step + " counts", () -> position() > start);
       assertOnlyShownIsRead(step);
     }
@@ -168,17 +178,21 @@ final class WebPageReadingIT {
     }
   }
 
-  /// Scrolls until further rows have been shown, also above the button that covers the lowest ones.
-  /// The distance does not depend on how soon the server learns of it.
-  private void readOn() throws InterruptedException {
-    String lowest = "() => Math.max(...shown)";
-    int goal = (Integer) page.evaluate(lowest) + ROWS_PER_STEP;
+  /// Scrolls until `ROWS_PER_STEP` rows after `start` are on the screen. Each scroll waits until
+  /// the rows that it removes are read, because the position never passes a row that was missed.
+  private void readOn(int start) throws InterruptedException {
     ServerProcesses.await(
         "further rows are shown",
         () -> {
-          chat.log().evaluate(READ_ON);
-          return (Integer) page.evaluate(lowest) >= goal;
+          if (position() >= lowestRowAbove(1.0 / 3) && lowestRowAbove(1) < start + ROWS_PER_STEP) {
+            chat.log().evaluate(READ_ON);
+          }
+          return lowestRowAbove(1) >= start + ROWS_PER_STEP;
         });
+  }
+
+  private int lowestRowAbove(double share) {
+    return (Integer) chat.log().evaluate(LOWEST_ROW, share);
   }
 
   private void open(int seed, int width, int height) throws Exception {
