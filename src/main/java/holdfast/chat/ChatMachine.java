@@ -31,6 +31,11 @@ public final class ChatMachine {
       "this request was first sent too long ago, so it is no longer known whether it took effect;"
           + " check, and if it did not, send it with a new request_id";
 
+  /// The message for an [EarlierRequest.Conflict].
+  public static final String ID_REUSED =
+      "this request_id was already used for a request with different content, whose outcome stands;"
+          + " a retry must repeat that content, and only a new write may use a new request_id";
+
   private static final String REVOKED = "this session has been signed out; sign in again";
 
   /// Replaces the message of a duplicate's rejection if that names an erased account.
@@ -234,12 +239,7 @@ public final class ChatMachine {
         case EarlierRequest.Duplicate(Outcome first) -> new ApplyResult(first, true, List.of());
         case EarlierRequest.Conflict() ->
             new ApplyResult(
-                new Outcome.Rejected(
-                    id,
-                    RejectionCode.BAD_REQUEST,
-                    "this request_id was already used for a request with different content; use a new one"),
-                false,
-                List.of());
+                new Outcome.Rejected(id, RejectionCode.BAD_REQUEST, ID_REUSED), false, List.of());
       };
     }
     if (rules.isFromRevokedLogin(write)) {

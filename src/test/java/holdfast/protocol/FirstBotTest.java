@@ -43,11 +43,11 @@ final class FirstBotTest {
         Files.writeString(cursorFile, initialCursor);
         Process running = start(servers, bot);
         try {
-          assertEquals(1, pingAndAwaitPong(client, bot));
+          assertEquals(1, pingAndAwaitPong(client, bot, "@" + bot.name()));
           running.destroyForcibly().waitFor();
           Files.writeString(cursorFile, initialCursor);
           running = start(servers, bot);
-          assertEquals(3, pingAndAwaitPong(client, bot));
+          assertEquals(3, pingAndAwaitPong(client, bot, "@" + bot.name()));
         } finally {
           running.destroyForcibly().waitFor();
         }
@@ -57,6 +57,36 @@ final class FirstBotTest {
             .path("messages")
             .forEach(message -> texts.add(message.path("text").asString()));
         assertEquals(List.of("ping", "pong", "ping", "pong"), texts);
+      }
+    }
+  }
+
+  /// The replayed ping names its room differently than the first time.
+  @Test
+  void botRepliesExactlyOnceAcrossARenameAndNeverToANotice() throws Exception {
+    Programs.require("python3");
+    try (TestServers servers = TestServers.start(tempDir, 1)) {
+      TestServers.TestUser bot = servers.newUser("bot");
+      Path cursorFile = tempDir.resolve(bot.name() + ".cursor");
+      try (RawClient first = servers.client(1);
+          RawClient client = servers.as(servers.newUser("alice"), 1)) {
+        String initialCursor =
+            first.ok("LOGIN", TestServers.credentials(bot.name())).path("cursor").asString();
+        client.ok("CREATE_ROOM", "{'room':'#play'}");
+        first.ok("JOIN_ROOM", "{'room':'#play'}");
+        Files.writeString(cursorFile, initialCursor);
+        Process running = start(servers, bot);
+        try {
+          assertEquals(1, pingAndAwaitPong(client, bot, "#play"));
+          running.destroyForcibly().waitFor();
+          Files.writeString(cursorFile, initialCursor);
+          client.ok("RENAME_ROOM", "{'room':'#play','name':'#game'}");
+          client.ok("SEND", "{'to':'#game','text':'ping','notice':true}");
+          running = start(servers, bot);
+          assertEquals(4, pingAndAwaitPong(client, bot, "#game"));
+        } finally {
+          running.destroyForcibly().waitFor();
+        }
       }
     }
   }
@@ -82,12 +112,12 @@ final class FirstBotTest {
   }
 
   /// Returns the seq of the message that the bot's next message replies to.
-  private static long pingAndAwaitPong(RawClient client, TestServers.TestUser bot)
+  private static long pingAndAwaitPong(RawClient client, TestServers.TestUser bot, String to)
       throws IOException {
-    client.ok("SEND", "{'to':'@%s','text':'ping'}".formatted(bot.name()));
-    JsonNode event = client.event("MESSAGE");
-    while (!event.path("sender").asString().equals(bot.name())) {
-      event = client.event("MESSAGE");
+    client.ok("SEND", "{'to':'%s','text':'ping'}".formatted(to));
+    JsonNode event = client.push().path("payload");
+    while (!event.path("sender").asString("").equals(bot.name())) {
+      event = client.push().path("payload");
     }
     return event.path("reply_to").asLong();
   }

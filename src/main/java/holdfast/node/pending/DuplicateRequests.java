@@ -51,8 +51,7 @@ public final class DuplicateRequests {
             reply.failed(
                 new RequestRejectedException(
                     ErrorCode.BAD_REQUEST,
-                    "request_id %s was already used for another request; use a new request_id"
-                        .formatted(key.requestId())));
+                    "request_id %s: %s".formatted(key.requestId(), ChatMachine.ID_REUSED)));
       }
     });
     return known.isPresent();
