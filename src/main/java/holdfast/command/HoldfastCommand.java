@@ -106,9 +106,9 @@ public final class HoldfastCommand implements Runnable {
   private static final Set<Class<?>> SERVER_COMMANDS =
       Set.of(ServerCommand.class, SuperviseCommand.class, RehearseCommand.class);
 
-  /// Error codes of requests that the server understood but did not allow.
-  private static final Set<ErrorCode> REJECTION_CODES =
-      Set.of(ErrorCode.BAD_REQUEST, ErrorCode.NO_SUCH_USER, ErrorCode.UNKNOWN_TYPE);
+  /// The final errors after which a request may have taken effect. All others are rejections.
+  private static final Set<ErrorCode> FAILURE_CODES =
+      Set.of(ErrorCode.INTERNAL, ErrorCode.FORGOTTEN);
 
   private static final Duration DURATION_MIN = Duration.ofSeconds(10);
 
@@ -305,7 +305,7 @@ public final class HoldfastCommand implements Runnable {
         command.getErr().println("holdfast: " + e.getMessage());
         yield ExitStatus.USAGE_ERROR;
       }
-      case ChatException.Rejected e when REJECTION_CODES.contains(e.code()) -> {
+      case ChatException.Rejected e when !e.code().retry() && !FAILURE_CODES.contains(e.code()) -> {
         printFailure(command, "rejected: " + OperatorClient.reason(e));
         yield ExitStatus.REJECTED;
       }

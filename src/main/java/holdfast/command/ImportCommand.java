@@ -1,6 +1,7 @@
 package holdfast.command;
 
 import holdfast.chat.model.ChatLimits;
+import holdfast.client.ChatException;
 import holdfast.console.TerminalWriter;
 import holdfast.importexport.Cluster;
 import holdfast.importexport.ImportException;
@@ -180,8 +181,14 @@ final class ImportCommand extends ConfiguredCommand {
           "Nothing was changed. Check the names in %s, then add --yes".formatted(importer.names()));
       return 0;
     }
-    Importer.Result result =
-        importer.write(new ProgressBar(importer.messagesLeft(), spec.commandLine().getErr()));
+    Importer.Result result;
+    try {
+      result =
+          importer.write(new ProgressBar(importer.messagesLeft(), spec.commandLine().getErr()));
+    } catch (ChatException.Rejected e) {
+      // The exit status REJECTED would promise that nothing was written.
+      throw new IOException(OperatorClient.reason(e), e);
+    }
     printTable(importer.counts(), result.counts());
     if (Files.exists(importer.links())) {
       printLine(

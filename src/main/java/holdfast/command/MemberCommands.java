@@ -394,7 +394,11 @@ final class MemberCommands {
           new ServerAdmin.ReplaceServer(RequestHeader.PLAIN, change, loseFiles),
           OkPayload.Empty.class);
       printLine("server %s was removed from the cluster permanently.".formatted(subject));
-      printLine(lineAdvice(subject));
+      // `print` deletes the line on this machine.
+      if (view.members().stream()
+          .anyMatch(one -> one.id().equals(subject) && !config.isLocal(one))) {
+        printLine(lineAdvice(subject));
+      }
       print(config, next, Optional.of(subject));
       return 0;
     }

@@ -41,7 +41,7 @@ public final class AccessReport {
                 ? "this machine's data ends at %s. Repeat any later changes"
                     .formatted(HumanUnits.utc(changes.knownUntil().getAsLong()))
                 : "this machine has no readable, later data of that cluster to compare with. Repeat any later changes")
-            + " that keep people out or remove text: disabled, deleted, erased or external accounts, changed passwords, revoked invite codes and webhooks, bans, rooms made private, and deleted rooms and messages. Also repeat any later holds and renames");
+            + " that keep people out or remove text: disabled, deleted, erased or external accounts, changed passwords, revoked invite codes and webhooks, bans, the registration mode, rooms made private, and deleted rooms and messages. Also repeat any later holds and renames");
     return lines;
   }
 

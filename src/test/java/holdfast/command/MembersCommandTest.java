@@ -173,6 +173,19 @@ final class MembersCommandTest {
   }
 
   @Test
+  void everyRejectionHasTheSameExitStatus() throws Exception {
+    try (TestServers servers = TestServers.start(directory, 1)) {
+      assertEquals(1, servers.primary());
+      assertEquals(0, run("user", "create", "ann"), printed::toString);
+      assertEquals(4, run("user", "create", "ann"), printed::toString);
+      assertEquals(4, run("user", "disable", "nobody"), printed::toString);
+      assertEquals(4, run("user", "invite", "--external", "#nowhere"), printed::toString);
+      assertEquals(4, run("room", "add", "#nowhere", "ann"), printed::toString);
+      assertMentions(printed.toString(), "#nowhere");
+    }
+  }
+
+  @Test
   void serverMovedWithinItsMachineIsStartedWithUp() throws Exception {
     try (TestServers servers = TestServers.start(directory, 3)) {
       int moving = servers.backup();
@@ -226,6 +239,7 @@ final class MembersCommandTest {
       assertTrue(
           printed.toString().endsWith(":\n  holdfast up 4 --config " + file + "\n"),
           printed::toString);
+      assertFalse(printed.toString().contains("server." + gone), "the line is deleted already");
       String lines = Files.readString(file);
       assertTrue(lines.contains("server.4=" + there + "\n"), lines);
       assertFalse(lines.contains("server." + gone + "="), lines);

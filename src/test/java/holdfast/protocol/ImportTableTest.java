@@ -222,7 +222,7 @@ final class ImportTableTest {
   @Test
   void aLockedRoomKeepsItsNameAndOnlyOneOnHoldIsNotAbandoned() throws Exception {
     importPartly();
-    assertMentions(run(1, tempDir, "room", "rename", "#kiln", "#oven"), "imported");
+    assertMentions(run(4, tempDir, "room", "rename", "#kiln", "#oven"), "imported");
     anna.error("FORBIDDEN", "RENAME_ROOM", "{'room':'#general','name':'#lobby'}");
     // The order in which rooms are abandoned follows from their ids in the import.
     for (String held : List.of("#kiln", "#general")) {
