@@ -24,8 +24,16 @@ public final class ReadConsistency {
   /// index. The time includes waiting for the primary to confirm the read index.
   public static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 
+  /// How long after its start a server distrusts its database. By then it has caught up, counts as
+  /// lagging, or has found no primary.
+  private static final Duration START_PERIOD = Duration.ofSeconds(30);
+
   private final ReplicaExecutor replicaExecutor;
   private final Reads reads;
+  private final long startNanos = System.nanoTime();
+
+  /// Whether a read index has been confirmed since the start.
+  private volatile boolean hasCaughtUp;
 
   ReadConsistency(ReplicaExecutor replicaExecutor, Reads reads) {
     this.replicaExecutor = replicaExecutor;
@@ -86,6 +94,23 @@ public final class ReadConsistency {
   /// or with BEHIND if this server does not catch up in time.
   public void confirm(Duration timeout) throws RequestRejectedException, InterruptedException {
     await(ReadIndexWaiters::confirm, timeout);
+    hasCaughtUp = true;
+  }
+
+  /// Waits until a server that has just started has applied the writes that it missed while it was
+  /// down. Call it before accepting a credential, which one of them may have revoked. Fails with
+  /// BEHIND if that takes too long. Succeeds if there is no primary, so that users can still read.
+  public void awaitCatchUpAfterStart() throws RequestRejectedException, InterruptedException {
+    if (hasCaughtUp || System.nanoTime() - startNanos > START_PERIOD.toNanos()) {
+      return;
+    }
+    try {
+      confirm(CATCH_UP_TIMEOUT);
+    } catch (RequestRejectedException e) {
+      if (e.code() != ErrorCode.NO_PRIMARY) {
+        throw e;
+      }
+    }
   }
 
   /// Ends the replay of a connection's login once this server has applied a read index. A lagging

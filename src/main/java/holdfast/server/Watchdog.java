@@ -34,6 +34,10 @@ final class Watchdog implements AutoCloseable {
   /// find a request pending. One check could catch a PING or STATUS, which needs no replica thread.
   private static final int WAITING_CHECKS = 5;
 
+  /// A lagging server closes its users' connections after this many consecutive checks. They have
+  /// had that long to switch servers without a failed read.
+  private static final int LAGGING_CHECKS = 10;
+
   private static final Logger log = LoggerFactory.getLogger(Watchdog.class);
 
   private final ReplicaHeartbeat heartbeat;
@@ -72,6 +76,7 @@ final class Watchdog implements AutoCloseable {
     long pass = heartbeat.lastPass();
     long blockedNanos = pass;
     int checks = 0;
+    int laggingChecks = 0;
     boolean sentAway = false;
     Map<ClientConnection, Integer> pending = Map.of();
     while (!isClosedAfter(INTERVAL)) {
@@ -103,6 +108,11 @@ final class Watchdog implements AutoCloseable {
       }
       sentAway = avoided;
       gateways.setAvoided(avoided);
+      laggingChecks = views.isLagging() ? laggingChecks + 1 : 0;
+      if (laggingChecks > LAGGING_CHECKS) {
+        laggingChecks = 0;
+        closeSignedIn();
+      }
       pending = checks == 0 ? Map.of() : countPending(pending);
       if (checks >= timeoutChecks) {
         closeWaiting(pending);
@@ -135,6 +145,17 @@ final class Watchdog implements AutoCloseable {
       }
     });
     return pending;
+  }
+
+  /// Closes the connections that have ignored the request to leave. One whose login was revoked
+  /// could otherwise keep reading for as long as this server lacks the revocation.
+  private void closeSignedIn() {
+    connections.forEach(connection -> {
+      if (connection.login().isPresent()) {
+        connection.closeWith(
+            ErrorCode.SHUTTING_DOWN, "this server is far behind the primary; use another server");
+      }
+    });
   }
 
   /// Closes the connections whose requests wait for the blocked replica thread.

@@ -178,13 +178,10 @@ final class DiskFaultsIT {
             assertEquals("BEHIND", outcome(page));
           }
         }
-        ServerProcesses.await(
-            "the server sends its clients elsewhere",
-            () -> outcome(client.ask("SEND", NOTE)).equals("SHUTTING_DOWN"));
-        shim.set(full, "");
-        ServerProcesses.await(
-            "writes succeed again", () -> outcome(client.ask("SEND", NOTE)).equals("OK"));
       }
+      awaitOutcome(servers, full, "SHUTTING_DOWN");
+      shim.set(full, "");
+      awaitOutcome(servers, full, "OK");
     });
   }
 
@@ -197,7 +194,7 @@ final class DiskFaultsIT {
       FaultShim shim = servers.withFaults();
       servers.startAll();
       int full = servers.allBut(servers.awaitPrimary()).getFirst();
-      try (RawClient client = signedIn(servers, full)) {
+      try (RawClient client = signedIn(servers, servers.allBut(full).getFirst())) {
         int port = webPort(servers, full);
         assertTrue(isOpen(port));
         shim.set(full, "full 1");
@@ -246,8 +243,10 @@ final class DiskFaultsIT {
         shim.set(number, "quota 1");
       }
       for (int number : servers.all()) {
-        awaitOutcome(servers, number, "DISK_FULL");
+        // A backup that the fault has left behind the primary soon rejects sign-ins.
+        awaitOutcome(servers, number, "DISK_FULL", "SHUTTING_DOWN");
       }
+      awaitOutcome(servers, servers.awaitPrimary(), "DISK_FULL");
       for (int number : servers.all()) {
         assertTrue(servers.isAlive(number), "a server must survive an exhausted quota");
         shim.set(number, "");
@@ -276,14 +275,16 @@ final class DiskFaultsIT {
     });
   }
 
-  private static void awaitOutcome(ServerProcesses servers, int number, String wanted)
+  /// Waits until signing in and sending ends with one of the `wanted` outcomes.
+  private static void awaitOutcome(ServerProcesses servers, int number, String... wanted)
       throws InterruptedException {
     ServerProcesses.await(
-        wanted + " from server " + number,
+        List.of(wanted) + " from server " + number,
         () -> {
           try (RawClient client = RawClient.connect(servers.clientPort(number))) {
-            client.ask("LOGIN", ALICE);
-            return outcome(client.ask("SEND", NOTE)).equals(wanted);
+            String login = outcome(client.ask("LOGIN", ALICE));
+            return List.of(wanted)
+                .contains(login.equals("OK") ? outcome(client.ask("SEND", NOTE)) : login);
           }
         });
   }

@@ -157,16 +157,15 @@ final class DiskFullIT {
         Writers.start(3, ROOM, servers.clientPorts(), List.of(servers.clientPort(first)))) {
       int full = servers.awaitPrimary();
       // A read commits the database's transaction, so the full disk cannot roll the room back.
-      assertReadsRoom(servers.clientPort(full), "linearizable");
+      assertReadsRoom(servers.clientPort(full));
       Path ballast = servers.directory(full).resolve("ballast");
       fill(ballast);
       // The writes must succeed, whether the primary transfers its role, responds with DISK_FULL or
       // steps down.
       writers.awaitMore(50);
       servers.awaitPrimary(servers.allBut(full));
-      // The server with the full disk still serves reads and STATUS.
+      // The server with the full disk still serves STATUS.
       servers.status(full);
-      assertReadsRoom(servers.clientPort(full), "local");
       Files.delete(ballast);
       assertTrue(servers.isAlive(full), "a server must survive a full disk");
       writers.awaitMore(10);
@@ -177,12 +176,12 @@ final class DiskFullIT {
     }
   }
 
-  /// Reads the last message of the room, with the consistency level `read`.
-  private static void assertReadsRoom(int port, String read) throws IOException {
+  /// Reads the last message of the room.
+  private static void assertReadsRoom(int port) throws IOException {
     try (RawClient reader = RawClient.connect(port)) {
       reader.ok("LOGIN", credentials("writer0"));
       String payload = "{'conversation':'%s','limit':1}".formatted(ROOM);
-      JsonNode page = reader.ok("HISTORY", payload, "'read':'%s'".formatted(read));
+      JsonNode page = reader.ok("HISTORY", payload, "'read':'linearizable'");
       assertEquals(1, page.path("messages").size(), page::toString);
     }
   }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// Revokes logins while the server that they are connected to is partitioned from the others.
+/// Revokes logins while a server is partitioned from the others, is down, or has a full disk.
 @Tag("slow")
 final class RevocationIT {
   private static final String CREDENTIALS =
@@ -48,6 +48,84 @@ final class RevocationIT {
       servers.startAll();
       for (Revocation revocation : Revocation.values()) {
         writeAfter(revocation, servers);
+      }
+      servers.passed();
+    }
+  }
+
+  @Test
+  void backupWithAFullDiskStopsServingRevokedLogins() throws Exception {
+    try (ServerProcesses servers =
+        ServerProcesses.create(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+      FaultShim shim = servers.withFaults();
+      servers.startAll();
+      int primary = servers.awaitPrimary();
+      servers.awaitVoters(servers.all(), servers.all());
+      int full = servers.allBut(primary).getFirst();
+      try (RawClient owner = RawClient.connect(servers.clientPort(primary));
+          RawClient thief = RawClient.connect(servers.clientPort(full))) {
+        owner.ok("REGISTER", CREDENTIALS.formatted("anna"));
+        owner.ok("LOGIN", CREDENTIALS.formatted("anna"));
+        String token = thief.ok("LOGIN", CREDENTIALS.formatted("anna")).path("token").asString();
+
+        shim.set(full, "full 1");
+        ServerProcesses.await(
+            "the server notices its full disk",
+            () -> {
+              owner.ok("SEND", NOTE.formatted("anna"));
+              return servers.status(full).path("avoided").asBoolean();
+            });
+        revoke(Revocation.PASSWORD_CHANGE, owner, "anna");
+
+        while (thief.nextOrEnd().isPresent()) {
+          // The thief ignores the request to use another server.
+        }
+        try (RawClient again = RawClient.connect(servers.clientPort(full))) {
+          again.error("SHUTTING_DOWN", "LOGIN", TOKEN.formatted(token));
+          again.error("SHUTTING_DOWN", "LOGIN", CREDENTIALS.formatted("anna"));
+        }
+      }
+      servers.passed();
+    }
+  }
+
+  @Test
+  void returningServerAcceptsNoTokenThatWasRevokedWhileItWasDown() throws Exception {
+    try (ServerProcesses servers =
+        ServerProcesses.createWithProxies(
+            3, ServerProcesses.LONG_ELECTION_TIMEOUT, ServerProcesses.FAST_WRITES)) {
+      servers.startAll();
+      int primary = servers.awaitPrimary();
+      servers.awaitVoters(servers.all(), servers.all());
+      int returning = servers.allBut(primary).getFirst();
+      try (RawClient owner = RawClient.connect(servers.clientPort(primary))) {
+        owner.ok("REGISTER", CREDENTIALS.formatted("anna"));
+        String token = owner.ok("LOGIN", CREDENTIALS.formatted("anna")).path("token").asString();
+        try (RawClient thief = RawClient.connect(servers.clientPort(returning))) {
+          thief.ok("LOGIN", TOKEN.formatted(token));
+        }
+        servers.signal(returning, "TERM");
+        servers.awaitExit(returning);
+        // The server needs about three seconds to receive what precedes the revocation.
+        for (int i = 0; i < 120; i++) {
+          owner.ok("SEND", "{'to':'@anna','text':'%s'}".formatted("x".repeat(8_000)));
+          owner.discardEvents();
+        }
+        revoke(Revocation.PASSWORD_CHANGE, owner, "anna");
+        servers.throttle(returning, 300_000);
+
+        servers.start(returning);
+        // Without a primary, a server relies on its own copy.
+        servers.awaitPrimary(List.of(primary, returning));
+        ServerProcesses.await(
+            "the token is rejected for good",
+            () -> {
+              try (RawClient thief = RawClient.connect(servers.clientPort(returning))) {
+                JsonNode reply = thief.ask("LOGIN", TOKEN.formatted(token));
+                assertEquals("ERROR", reply.path("type").asString(), reply::toString);
+                return reply.path("payload").path("code").asString().equals("BAD_CREDENTIALS");
+              }
+            });
       }
       servers.passed();
     }

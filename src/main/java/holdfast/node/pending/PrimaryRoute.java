@@ -124,10 +124,9 @@ public final class PrimaryRoute {
         && statusTable.isAnotherPast(applier.appliedIndex(), replica);
   }
 
-  /// Returns true if this backup is able to apply entries, but is far behind the primary; see
-  /// [ApplyLag].
+  /// Returns true if this backup is far behind the primary, for whatever reason; see [ApplyLag].
   public boolean isLagging() {
-    return lag.isLagging() && !isLocal() && !isDiskFull() && applier.stopped().isEmpty();
+    return lag.isLagging() && !isLocal();
   }
 
   /// Returns a rejection if this server has stopped applying its log, or lags far behind. Its own
@@ -141,7 +140,10 @@ public final class PrimaryRoute {
               "write rejected: this server cannot apply log entry %d; use another server"
                   .formatted(applier.stopped().get().index())));
     }
-    return isLagging() ? Optional.of(RequestRejectedException.lagging()) : Optional.empty();
+    // A full disk has a rejection of its own.
+    return isLagging() && !isDiskFull()
+        ? Optional.of(RequestRejectedException.lagging())
+        : Optional.empty();
   }
 
   /// Returns the rejection for a write while this server's disk is full. A backup tells the client

@@ -243,8 +243,8 @@ public final class ClusterViews {
         .map(term -> new SeenPosition(replica.self(), term, index));
   }
 
-  /// Returns true if this backup is so far behind a working primary that it accepts no sign-ins and
-  /// no writes.
+  /// Returns true if this backup is so far behind a working primary that it serves no users. It may
+  /// lack revocations and deletions.
   public boolean isLagging() {
     return isLagging;
   }

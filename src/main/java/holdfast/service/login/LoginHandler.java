@@ -156,6 +156,7 @@ public final class LoginHandler {
     if (reads.clusterId().isEmpty()) {
       throw notBootstrapped();
     }
+    consistency.awaitCatchUpAfterStart();
     ClientRequest.Login request = resolveAppPassword(given);
     Optional<EventCursor.Position> cursor =
         request.cursor().flatMap(text -> EventCursor.positionIn(reads.clusterId(), text));

@@ -114,6 +114,7 @@ public final class FileLinks {
   /// @throws RequestRejectedException NO_SUCH_MESSAGE if it may not; BEHIND if this server lags and
   ///   cannot tell
   public Granted authorize(Claims claims) throws RequestRejectedException, InterruptedException {
+    consistency.awaitCatchUpAfterStart();
     return consistency.confirmed(() ->
         granted(claims)
             .orElseThrow(
