@@ -126,6 +126,37 @@ final class DailyBackupTest {
   }
 
   @Test
+  void theNextBackupReplacesACorruptCopyOfAFile() throws Exception {
+    String id = sendImage();
+    Path original = FileClient.copyIn(tempDir.resolve("data/server-1"), id).orElseThrow();
+    Path copy =
+        tempDir.resolve("backups").resolve(tempDir.resolve("data/server-1").relativize(original));
+    byte[] flipped = Files.readAllBytes(original);
+    flipped[flipped.length / 2] ^= 1;
+    Files.createDirectories(copy.getParent());
+    Files.write(copy, flipped);
+    try (TestServers servers = startWithBackups()) {
+      awaitBackup(servers);
+      assertEquals(-1, Files.mismatch(original, copy));
+    }
+  }
+
+  @Test
+  void statusNamesACorruptBackupEvenIfANewerOneIsIntact() throws Exception {
+    Path backups = Files.createDirectory(tempDir.resolve("backups"));
+    Path corrupt = Files.createFile(backups.resolve("holdfast-20200101-030000.backup"));
+    Files.writeString(BackupChecksum.fileOf(corrupt), "0".repeat(64));
+    Path intact = Files.createFile(backups.resolve("holdfast-20200102-030000.backup"));
+    try (TestServers servers = startWithBackups();
+        RawClient client = servers.client(1)) {
+      await().until(() -> status().contains(corrupt.getFileName().toString()));
+      JsonNode status = client.ok("STATUS", "{}");
+      assertTrue(status.path("conditions").findValuesAsString("code").contains("BACKUP_CORRUPT"));
+      assertFalse(status.toString().contains(intact.getFileName().toString()), status::toString);
+    }
+  }
+
+  @Test
   void oldBackupsExpireOnTheServersThatDidNotMakeTheNewOne() throws Exception {
     List<Path> oldest = new ArrayList<>();
     List<Path> kept = new ArrayList<>();
@@ -171,7 +202,8 @@ final class DailyBackupTest {
         RawClient client = servers.client(1)) {
       await().until(() -> dailyBackups(backups).size() == 2);
       await().until(() -> !files(backups).toString().contains(".incomplete."));
-      await().until(() -> lastBackup(client) > 0 && !warning(client).contains("backup"));
+      await().until(() -> lastBackup(client) > 0 && !warning(client).contains("lacks"));
+      await().until(() -> warning(client).contains(complete.toString()));
     }
     Path checksum = BackupChecksum.fileOf(complete);
     assertEquals(otherHash + "  " + complete.getFileName() + "\n", Files.readString(checksum));

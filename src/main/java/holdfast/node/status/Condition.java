@@ -68,6 +68,7 @@ public sealed interface Condition {
       case BackupFailed _ -> ConditionCode.BACKUP_FAILED;
       case BackupSkipped _ -> ConditionCode.BACKUP_SKIPPED;
       case BackupLacksFiles _, BackupFilesFailed _ -> ConditionCode.BACKUP_INCOMPLETE;
+      case BackupsCorrupt _ -> ConditionCode.BACKUP_CORRUPT;
       case BackupsNotPruned _ -> ConditionCode.BACKUPS_NOT_PRUNED;
       case BackupOverdue _ -> ConditionCode.BACKUP_OVERDUE;
       case BackupSharesFiles _ -> ConditionCode.BACKUP_SHARES_FILES;
@@ -303,7 +304,7 @@ public sealed interface Condition {
   record BackupLacksFiles(ServerId server, Path backup, int files) implements Unattributed {
     @Override
     public String text() {
-      return "the backup %s lacks %d files, because server %s has not received them yet; they will be added to the backup when they arrive"
+      return "the backup %s lacks %d files, because server %s has no intact copy of them yet; they will be added to the backup when they arrive"
           .formatted(backup, files, server);
     }
   }
@@ -313,6 +314,15 @@ public sealed interface Condition {
     public String text() {
       return "the backup %s lacks files, because they could not be copied: %s"
           .formatted(backup, reason);
+    }
+  }
+
+  /// Daily backups do not match their checksums.
+  record BackupsCorrupt(ServerId server, List<Path> backups) implements Unattributed {
+    @Override
+    public String text() {
+      return "these backups do not match their checksums: %s. Check the disk and your copies of them, and then delete them"
+          .formatted(backups.stream().map(Path::toString).collect(Collectors.joining(", ")));
     }
   }
 

@@ -49,6 +49,12 @@ final class BackupDirectory {
   /// due. Without it, each restart and each server that shares the directory would delete one more.
   private static final String SKIPPED = "skipped";
 
+  /// Each day verifies about this many bytes of the attached files, or more if it would otherwise
+  /// take over `VERIFY_DAYS_MAX` to verify them all.
+  private static final long VERIFY_BYTES_PER_DAY = 256L << 20;
+
+  private static final int VERIFY_DAYS_MAX = 30;
+
   private static final Logger log = LoggerFactory.getLogger(BackupDirectory.class);
 
   private final Path directory;
@@ -59,9 +65,9 @@ final class BackupDirectory {
   /// every minute.
   private final Map<Backup, Optional<Origin>> origins = new HashMap<>();
 
-  /// Whether each backup that was verified since `verifiedDue` matches its checksum. It is cached
-  /// for a day because a failed deletion is retried every minute.
-  private final Map<Backup, Boolean> verified = new HashMap<>();
+  /// The result for each backup that was compared with its checksum since `verifiedDue`. It is
+  /// cached for a day because a failed deletion is retried every minute.
+  private final Map<Backup, BackupChecksum> verified = new HashMap<>();
 
   private long verifiedDue;
 
@@ -215,7 +221,7 @@ final class BackupDirectory {
       String cluster = origin.map(Origin::clusterId).orElse(clusterId);
       boolean isReadable = canRead(backup.file());
       if (isReadable && backup.isComplete() && !clustersWithIntactBackup.contains(cluster)) {
-        isReadable = verified.computeIfAbsent(backup, BackupDirectory::matchesChecksum);
+        isReadable = !checksum(backup).failed();
         if (isReadable) {
           clustersWithIntactBackup.add(cluster);
         }
@@ -225,12 +231,43 @@ final class BackupDirectory {
     return stored;
   }
 
-  private static boolean matchesChecksum(Backup backup) {
-    BackupChecksum checksum = BackupChecksum.compare(backup.file());
-    if (checksum.failed()) {
-      log.warn("daily backup: {}", checksum.text());
+  private BackupChecksum checksum(Backup backup) {
+    return verified.computeIfAbsent(backup, _ -> BackupChecksum.compare(backup.file()));
+  }
+
+  private boolean isCorrupt(Backup backup) {
+    return verified.containsKey(backup) && verified.get(backup).failed();
+  }
+
+  /// Compares the complete backups with their checksums, unless `prune` has done so today.
+  void verifyAll() throws IOException {
+    for (Backup backup : newestFirst()) {
+      if (backup.isComplete() && canRead(backup.file())) {
+        var _ = checksum(backup);
+      }
     }
-    return !checksum.failed();
+  }
+
+  /// Returns the backups that were found to be corrupt and still exist, newest first.
+  List<Path> corrupt() throws IOException {
+    return newestFirst().stream().filter(this::isCorrupt).map(Backup::file).toList();
+  }
+
+  /// Verifies today's share of the files that `backup` refers to, and marks corrupt ones, so that
+  /// [#complete] replaces them. All backups share one copy of a file, which would stay corrupt.
+  void verifyFiles(Backup backup) throws IOException {
+    FileDirectory files = FileDirectory.in(directory);
+    List<StoredFile> all = BackupFiles.referencedBy(backup.file());
+    long bytes = all.stream().mapToLong(StoredFile::size).sum();
+    int days = Math.clamp(Math.ceilDiv(bytes, VERIFY_BYTES_PER_DAY), 1, VERIFY_DAYS_MAX);
+    long today = clock.millis() / BackupSchedule.DAY_MS;
+    for (StoredFile file : all) {
+      if ((today + file.id().hashCode()) % days == 0
+          && !files.isIntact(file)
+          && files.markCorrupt(file)) {
+        log.warn("daily backup: {} is corrupt; check the disk", files.path(file));
+      }
+    }
   }
 
   private static boolean canRead(Path file) {
@@ -257,12 +294,12 @@ final class BackupDirectory {
   }
 
   /// Returns the daily backups, except those that were taken from another cluster of the same name,
-  /// and those that `prune` has found to be corrupt. Other servers must not rely on either.
+  /// and those that were found to be corrupt. Other servers must not rely on either.
   List<Backup> newestFirst(String clusterId) throws IOException {
     List<Backup> all = newestFirst();
     origins.keySet().retainAll(all);
     return all.stream()
-        .filter(backup -> verified.getOrDefault(backup, true))
+        .filter(backup -> !isCorrupt(backup))
         .filter(backup ->
             origins
                 .computeIfAbsent(backup, _ -> BackupFiles.originOf(backup.file()))

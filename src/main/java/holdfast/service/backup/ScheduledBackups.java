@@ -89,10 +89,11 @@ public final class ScheduledBackups {
 
   // The current warnings. `failure` is about the directory or the last attempt, `missingFiles`
   // about the incomplete backup, and `notPruned` about the last deletion of old backups.
-  // `sharedFiles` and `heldSpace` are about the disk.
+  // `corrupt`, `sharedFiles` and `heldSpace` are about the disk.
   private final AtomicReference<Optional<Condition>> failure = noWarning();
   private final AtomicReference<Optional<Condition>> missingFiles = noWarning();
   private final AtomicReference<Optional<Condition>> notPruned = noWarning();
+  private final AtomicReference<Optional<Condition>> corrupt = noWarning();
   private final AtomicReference<Optional<Condition>> sharedFiles = noWarning();
   private final AtomicReference<Optional<Condition>> heldSpace = noWarning();
 
@@ -172,6 +173,7 @@ public final class ScheduledBackups {
             failure.get(),
             missingFiles.get(),
             notPruned.get(),
+            corrupt.get(),
             sharedFiles.get(),
             heldSpace.get(),
             schedule.warning(clock.millis(), last, view.servers()))
@@ -192,6 +194,12 @@ public final class ScheduledBackups {
               .toList();
       last = times.isEmpty() ? 0 : times.getFirst();
       completeTimes = clusterId.isPresent() ? times : List.of();
+      List<Path> mismatched = backups.corrupt();
+      if (mismatched.isEmpty()) {
+        corrupt.set(Optional.empty());
+      } else {
+        warn(corrupt, new Condition.BackupsCorrupt(self, mismatched));
+      }
     } catch (IOException e) {
       onFailure(e);
     }
@@ -447,9 +455,20 @@ public final class ScheduledBackups {
           made.messages(),
           Durations.format(System.nanoTime() - startNanos));
       incomplete = Optional.of(backup);
+      verifyFiles(backup);
       completeNewest();
       prune(false);
       checkSpace();
+      backups.verifyAll();
+      scan(backups);
+    }
+
+    private void verifyFiles(Backup backup) {
+      try {
+        backups.verifyFiles(backup);
+      } catch (IOException e) {
+        log.warn("daily backup: cannot verify the attached files: {}", FileOwner.describe(e));
+      }
     }
 
     /// If the newest backup is incomplete, copies its missing files from this server's data
