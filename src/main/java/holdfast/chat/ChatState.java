@@ -229,8 +229,8 @@ public interface ChatState extends NameState, OwnershipState, JoiningState, Visi
   /// Returns whether an administrator who has since been erased made the announcement `id`.
   boolean isAnnouncementErased(long id);
 
-  /// Deletes the account's announcements and the reasons that it gave, except in rooms on hold.
-  /// Requires command version 6.
+  /// Deletes the account's announcements, their excerpts in the audit log, and the reasons that it
+  /// gave, except in rooms on hold. Requires command version 6.
   void eraseEventTexts(long account);
 
   /// Marks the account as deleted at `time` and removes its password, profile, preferences, blocks,

@@ -1069,6 +1069,9 @@ public final class MemoryChatState implements ChatState {
   /// Leaves the announcements, because [#isAnnouncementErased] follows from the author's name.
   @Override
   public void eraseEventTexts(long account) {
+    adminActions().stream()
+        .filter(action -> action.by() == account && action.kind() == AdminAction.Kind.ANNOUNCE)
+        .forEach(action -> setAdminActionDetail(action.id(), ""));
     removeAll(
         deletionReasons,
         message ->

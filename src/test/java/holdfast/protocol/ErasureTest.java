@@ -159,10 +159,12 @@ final class ErasureTest {
     }
 
     assertEquals(4, marked(storedEventTexts()).size());
+    assertEquals(List.of("xyzzy news"), auditedAnnouncements());
 
     run("user", "delete", NAME, "--messages", "--yes");
 
     assertEquals(List.of(), marked(storedEventTexts()));
+    assertEquals(List.of(""), auditedAnnouncements());
     List<String> fromMemory = replay();
     assertEquals(List.of(), marked(fromMemory), "from memory");
     servers.closeAll();
@@ -178,6 +180,18 @@ final class ErasureTest {
     Facts.assertMentions(run("user", "delete", NAME, "--messages", "--yes"), "already");
   }
 
+  private List<String> auditedAnnouncements() throws Exception {
+    try (RawClient operator = servers.client(1).asOperator(servers.config(), 1)) {
+      return operator
+          .ok("ADMIN_ACTIONS", "{}")
+          .path("actions")
+          .valueStream()
+          .filter(action -> action.path("action").asString().equals("announce"))
+          .map(action -> action.path("detail").asString(""))
+          .toList();
+    }
+  }
+
   /// Returns the texts of events in a new backup, wherever they may be stored.
   private List<String> storedEventTexts() {
     Path backup = directory.resolve("backup-" + ++exports);
@@ -187,6 +201,7 @@ final class ErasureTest {
               """
               SELECT text FROM event_text UNION ALL SELECT reason FROM deletion_reason
               UNION ALL SELECT detail FROM room_event UNION ALL SELECT text FROM announcement
+              UNION ALL SELECT detail FROM admin_action WHERE kind = 'ANNOUNCE'
               """)
           .list(row -> row.getString(1));
     }

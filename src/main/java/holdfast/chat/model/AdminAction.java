@@ -55,7 +55,7 @@ public record AdminAction(
     ADD_MEMBERS,
     SET_DEFAULT_ROOM,
     END_DEFAULT_ROOM,
-    /// An announcement was sent. `detail` is the beginning of its text.
+    /// An announcement was sent. `detail` is the beginning of its text, until its author is erased.
     ANNOUNCE,
     /// Files were removed. `detail` is their number.
     REMOVE_FILES,

@@ -593,6 +593,9 @@ public final class SqliteChatState implements ChatState {
   @Override
   public void eraseEventTexts(long account) {
     new EventTextRows(main).erase(account);
+    main.query("UPDATE admin_action SET detail = '' WHERE by = ? AND kind = 'ANNOUNCE'")
+        .with(account)
+        .update();
     main.query(
             """
             DELETE FROM deletion_reason WHERE account = ? AND NOT EXISTS (
