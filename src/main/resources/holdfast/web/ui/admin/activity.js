@@ -35,7 +35,7 @@ const MESSAGES = {
     `deleted ${room ?? 'a private room'}${detail ? ` with ${count(Number(detail), 'message')}, counting deleted ones` : ''}`,
   delete_account: ({ username, detail }) => `deleted the account ${username}${aside(detail)}`,
   erase_account: ({ username, detail }) => `erased the name ${detail}, which is now ${username}`,
-  announce: ({ detail }) => `announced “${detail}”`,
+  announce: ({ detail }) => (detail ? `announced “${detail}”` : 'made an announcement, which has been erased'),
   remove_files: ({ detail }) => `deleted ${detail} ${detail === '1' ? 'file' : 'files'}`,
   set_retention: ({ detail }) => (detail === '0' ? 'turned retention off' : `set retention to ${detail} days`),
   expire_messages: ({ detail }) => `deleted old messages through retention: ${detail} within a day`,
