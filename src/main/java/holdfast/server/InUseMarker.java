@@ -39,6 +39,9 @@ final class InUseMarker implements Workers.Work {
 
   private static final Duration COUNT_INTERVAL = Duration.ofMillis(500);
 
+  /// How long after the first account, or after the election at a start, the marker may be written.
+  private static final Duration WRITE_DELAY_MAX = Duration.ofSeconds(5);
+
   /// The directory of the backups may appear later.
   private static final Duration REWRITE_INTERVAL = Duration.ofMinutes(1);
 
@@ -78,12 +81,16 @@ final class InUseMarker implements Workers.Work {
                 .formatted(sign, config.dataDir()));
   }
 
-  /// Returns whether a marker was written for the cluster whose first account was created at
-  /// `firstAccountTime`, which is 0 without accounts. An older marker is from an earlier cluster.
-  static boolean isWrittenSince(ServerConfig config, long firstAccountTime) {
+  /// Returns whether a marker was written while this cluster ran with accounts. An older marker is
+  /// from an earlier cluster. A newer one was copied without its time, and so may be from any.
+  ///
+  /// @param firstAccountTime 0 without accounts
+  static boolean isWrittenBetween(ServerConfig config, long firstAccountTime, long lastWriteTime) {
     return firstAccountTime > 0
         && files(config).stream()
-            .anyMatch(file -> file.toFile().lastModified() >= firstAccountTime);
+            .mapToLong(file -> file.toFile().lastModified())
+            .anyMatch(time ->
+                time >= firstAccountTime && time <= lastWriteTime + WRITE_DELAY_MAX.toMillis());
   }
 
   /// With `web.url`, a reverse proxy may publish a port on loopback.

@@ -157,7 +157,8 @@ public final class Server implements AutoCloseable {
             self,
             commandVersion,
             store.storedLog(configured).memberships(),
-            store.reads()::firstAccountTime);
+            store.reads()::firstAccountTime,
+            store.chat().time());
     inUse =
         new InUseMarker(
             config,

@@ -20,12 +20,14 @@ final class ServerExposure {
   /// @param commandVersion that of the server's database, or 0 if it is unknown
   /// @param stored the memberships in its log, which still have the addresses of the last run
   /// @param firstAccountTime when the oldest account was created; read only during an upgrade
+  /// @param lastWriteTime the cluster time of its database
   static Exposure of(
       ServerConfig config,
       ServerId self,
       int commandVersion,
       List<Membership> stored,
-      LongSupplier firstAccountTime) {
+      LongSupplier firstAccountTime,
+      long lastWriteTime) {
     boolean hasProxy =
         Stream.concat(config.web().url().stream(), config.web().urlOf(self).stream())
             .anyMatch(url -> !isLoopback(url));
@@ -41,7 +43,7 @@ final class ServerExposure {
     boolean wasOnNetwork =
         isUpgrade
             && isOnNetwork
-            && (InUseMarker.isWrittenSince(config, firstAccountTime.getAsLong())
+            && (InUseMarker.isWrittenBetween(config, firstAccountTime.getAsLong(), lastWriteTime)
                 || (!stored.isEmpty()
                     && stored.getLast().members().stream()
                         .map(Member::host)

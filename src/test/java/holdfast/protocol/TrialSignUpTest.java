@@ -123,8 +123,13 @@ final class TrialSignUpTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"-60000, false", "500, true"})
-  void upgradeTrustsOnlyAMarkerThatWasWrittenAfterTheFirstAccount(long delayMs, boolean isOpen)
+  @CsvSource({
+    "min(created) - 60000 FROM account, false", // from an earlier cluster
+    "min(created) + 500 FROM account, true",
+    "time FROM state, true",
+    "time + 60000 FROM state, false" // copied without its time
+  })
+  void upgradeTrustsOnlyAMarkerFromTheTimeWhenTheClusterHadAccounts(String time, boolean isOpen)
       throws Exception {
     // Without the preference that `restore` stores, this is a database that 1.5.0 has run.
     Path database = restoreOldTrial();
@@ -132,7 +137,7 @@ final class TrialSignUpTest {
     try (Sqlite sqlite = Sqlite.openReadOnly(database, 256)) {
       Files.setLastModifiedTime(
           Files.createFile(directory.resolve("servers.properties.in-use")),
-          FileTime.fromMillis(sqlite.number("SELECT min(created) FROM account") + delayMs));
+          FileTime.fromMillis(sqlite.number("SELECT " + time)));
     }
     try (Server _ = restart(PUBLIC);
         RawClient outsider = outsider()) {

@@ -42,7 +42,12 @@ final class ServerExposureTest {
     Member last = config.servers().getFirst().movedTo(lastHost, 8091, 8081);
     Exposure exposure =
         ServerExposure.of(
-            config, new ServerId(1), version, List.of(new Membership(1, List.of(last))), () -> 1);
+            config,
+            new ServerId(1),
+            version,
+            List.of(new Membership(1, List.of(last))),
+            () -> 1,
+            System.currentTimeMillis());
     assertEquals(expected, exposure.forOutsiders(Optional.empty(), Optional.empty()));
   }
 }
