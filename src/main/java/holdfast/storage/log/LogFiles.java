@@ -342,7 +342,9 @@ public final class LogFiles implements LogReader, AutoCloseable {
         return;
       }
       case TORN ->
-          log.warn("{}: the record was only partly written, so it was never acknowledged", record);
+          log.warn(
+              "{}: the record is incomplete. That is normal after a crash or a full disk; otherwise check the disk",
+              record);
       case CORRUPT_WITHOUT_ENTRIES -> {
         corruptionFiles.quarantine(file, dropped);
         log.warn("{}: the record is corrupt, but contained no entries; check the disk", record);

@@ -14,8 +14,8 @@
 /// - **The newest file is corrupt before its last record:** the log counts as lost, and the server
 ///   must be replaced.
 ///
-/// Known limitations: corruption that zeroes a whole sector of the last record looks like a torn
-/// write, and is only logged. A sector that is garbled during a power failure looks like
-/// corruption. In a log written by release 1.0.0, the last record may hold the only copy of a term,
-/// vote or membership.
+/// Known limitations: corruption that zeroes a whole sector of the last record leaves the same
+/// bytes as a torn write. Only the database or a peer can then reveal the loss. A sector that is
+/// garbled during a power failure looks like corruption. In a log written by release 1.0.0, the
+/// last record may hold the only copy of a term, vote or membership.
 package holdfast.storage.log;
