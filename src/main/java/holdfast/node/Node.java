@@ -61,7 +61,7 @@ public final class Node {
     this.host = host;
     this.executor = new ReplicaExecutor(settings, store, peers, clients, host);
     this.driver = executor.loop().driver();
-    this.consistency = new ReadConsistency(executor, store.reads());
+    this.consistency = new ReadConsistency(executor, store.reads(), views());
     this.indexRepair =
         new IndexRepair(self, store, scrub.delay(), this::restartIfTolerated, host::restart);
     this.scrubber =

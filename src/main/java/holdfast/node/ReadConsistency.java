@@ -5,6 +5,7 @@ import holdfast.api.IndexToken;
 import holdfast.api.RequestHeader;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.node.pending.ReadIndexWaiters;
+import holdfast.node.status.ClusterViews;
 import holdfast.session.ClientConnection;
 import holdfast.session.RequestGate;
 import holdfast.storage.Reads;
@@ -30,12 +31,17 @@ public final class ReadConsistency {
 
   private final ReplicaExecutor replicaExecutor;
   private final Reads reads;
+  private final ClusterViews views;
   private final long startNanos = System.nanoTime();
 
   /// Whether a read index has been confirmed since the start.
   private volatile boolean hasCaughtUp;
 
-  ReadConsistency(ReplicaExecutor replicaExecutor, Reads reads) {
+  /// Whether `awaitCatchUpAfterStart` has waited for a primary in vain.
+  private volatile boolean hasFoundNoPrimary;
+
+  ReadConsistency(ReplicaExecutor replicaExecutor, Reads reads, ClusterViews views) {
+    this.views = views;
     this.replicaExecutor = replicaExecutor;
     this.reads = reads;
   }
@@ -99,15 +105,20 @@ public final class ReadConsistency {
 
   /// Waits until a server that has just started has applied the writes that it missed while it was
   /// down. Call it before accepting a credential, which one of them may have revoked. Fails with
-  /// BEHIND if that takes too long. Succeeds if there is no primary, so that users can still read.
+  /// BEHIND if that takes too long. Succeeds if there is no primary with newer data, so that users
+  /// can still read during an outage.
   public void awaitCatchUpAfterStart() throws RequestRejectedException, InterruptedException {
-    if (hasCaughtUp || System.nanoTime() - startNanos > START_PERIOD.toNanos()) {
+    if (hasCaughtUp
+        || System.nanoTime() - startNanos > START_PERIOD.toNanos()
+        || (hasFoundNoPrimary && views.current().primary().isEmpty())) {
       return;
     }
     try {
       confirm(CATCH_UP_TIMEOUT);
     } catch (RequestRejectedException e) {
-      if (e.code() != ErrorCode.NO_PRIMARY) {
+      if (e.code() == ErrorCode.NO_PRIMARY) {
+        hasFoundNoPrimary = true;
+      } else if (views.isBehindPrimary()) {
         throw e;
       }
     }

@@ -115,7 +115,14 @@ final class UnreadableEntryTest {
       assertMentions(fault, "server 1", "log entry " + index, "not a valid command");
       assertFalse(fault.contains("newer"), fault);
       assertEquals(index - 1, status.path("servers").path(0).path("applied_index").asLong());
-      RawClient.errorPayload("SHUTTING_DOWN", write(servers, 1, alice));
+      // The server may lack a revocation.
+      await()
+          .until(() -> {
+            try (RawClient client = servers.client(1)) {
+              JsonNode reply = client.ask("LOGIN", "{'token':'%s'}".formatted(alice.token()));
+              return reply.at("/payload/code").asString("").equals("SHUTTING_DOWN");
+            }
+          });
       assertEquals(1, health(servers, "1"));
       await().until(() -> health(servers, "1", "--live") == 0);
 

@@ -52,6 +52,7 @@ public final class ClusterViews {
   private volatile long lastIndex;
   private volatile Optional<SeenPosition> committed;
   private volatile boolean isLagging;
+  private volatile boolean isBehindPrimary;
   private volatile boolean hasRescuedWrites = true;
   private volatile Optional<PeerFrame.PushProgress> pushProgress = Optional.empty();
   private final MonotonicClock monotonic;
@@ -249,6 +250,11 @@ public final class ClusterViews {
     return isLagging;
   }
 
+  /// Returns true if the primary is known to have applied more entries than this server.
+  public boolean isBehindPrimary() {
+    return isBehindPrimary;
+  }
+
   public void onBootstrapped(String clusterId, byte[] key) {
     keySalt = Optional.of(clusterId);
     tokenKey = Optional.of(key);
@@ -287,6 +293,7 @@ public final class ClusterViews {
     lastIndex = own.lastIndex();
     committed = committedBy(replica);
     isLagging = diagnosis.lagging();
+    isBehindPrimary = statusTable.appliedByPrimary(replica).orElse(0) > applier.appliedIndex();
     hasRescuedWrites = rescue.waiting() > 0;
     retention = store.chat().retention();
     readSignUp(store.chat());
