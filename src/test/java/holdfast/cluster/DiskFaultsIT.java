@@ -11,7 +11,9 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -242,11 +244,17 @@ final class DiskFaultsIT {
       for (int number : servers.all()) {
         shim.set(number, "quota 1");
       }
-      for (int number : servers.all()) {
-        // A backup that the fault has left behind the primary soon rejects sign-ins.
-        awaitOutcome(servers, number, "DISK_FULL", "SHUTTING_DOWN");
-      }
-      awaitOutcome(servers, servers.awaitPrimary(), "DISK_FULL");
+      ServerProcesses.await(
+          "DISK_FULL",
+          () -> {
+            Set<String> outcomes = new HashSet<>();
+            for (int number : servers.all()) {
+              outcomes.add(signInAndSend(servers, number));
+            }
+            // A backup that the fault has left behind the primary soon rejects sign-ins.
+            outcomes.remove("SHUTTING_DOWN");
+            return outcomes.equals(Set.of("DISK_FULL"));
+          });
       for (int number : servers.all()) {
         assertTrue(servers.isAlive(number), "a server must survive an exhausted quota");
         shim.set(number, "");
@@ -275,17 +283,17 @@ final class DiskFaultsIT {
     });
   }
 
-  /// Waits until signing in and sending ends with one of the `wanted` outcomes.
-  private static void awaitOutcome(ServerProcesses servers, int number, String... wanted)
+  private static void awaitOutcome(ServerProcesses servers, int number, String wanted)
       throws InterruptedException {
     ServerProcesses.await(
-        List.of(wanted) + " from server " + number,
-        () -> {
-          try (RawClient client = RawClient.connect(servers.clientPort(number))) {
-            String login = outcome(client.ask("LOGIN", ALICE));
-            return List.of(wanted)
-                .contains(login.equals("OK") ? outcome(client.ask("SEND", NOTE)) : login);
-          }
-        });
+        wanted + " from server " + number, () -> signInAndSend(servers, number).equals(wanted));
+  }
+
+  /// Returns the first error, or OK.
+  private static String signInAndSend(ServerProcesses servers, int number) throws IOException {
+    try (RawClient client = RawClient.connect(servers.clientPort(number))) {
+      String login = outcome(client.ask("LOGIN", ALICE));
+      return login.equals("OK") ? outcome(client.ask("SEND", NOTE)) : login;
+    }
   }
 }
