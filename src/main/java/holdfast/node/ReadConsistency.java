@@ -116,10 +116,11 @@ public final class ReadConsistency {
     try {
       confirm(CATCH_UP_TIMEOUT);
     } catch (RequestRejectedException e) {
+      if (views.isBehindPrimary()) {
+        throw e;
+      }
       if (e.code() == ErrorCode.NO_PRIMARY) {
         hasFoundNoPrimary = true;
-      } else if (views.isBehindPrimary()) {
-        throw e;
       }
     }
   }

@@ -147,6 +147,8 @@ final class DailyBackupTest {
     Path corrupt = Files.createFile(backups.resolve("holdfast-20200101-030000.backup"));
     Files.writeString(BackupChecksum.fileOf(corrupt), "0".repeat(64));
     Path intact = Files.createFile(backups.resolve("holdfast-20200102-030000.backup"));
+    // A checksum that cannot be read proves nothing about its backup.
+    Files.createDirectory(BackupChecksum.fileOf(intact));
     try (TestServers servers = startWithBackups();
         RawClient client = servers.client(1)) {
       await().until(() -> status().contains(corrupt.getFileName().toString()));

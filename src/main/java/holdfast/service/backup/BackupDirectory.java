@@ -189,7 +189,10 @@ final class BackupDirectory {
     FileTime due = FileTime.fromMillis(expiry.schedule().due(now));
     if (due.toMillis() != verifiedDue) {
       verifiedDue = due.toMillis();
+      // `inspect` verifies only the newest backup, so an older corrupt one would be forgotten.
+      List<Backup> corrupt = newestFirst().stream().filter(this::isCorrupt).toList();
       verified.clear();
+      corrupt.forEach(backup -> verified.put(backup, compare(backup)));
     }
     List<BackupExpiry.Stored> stored = inspect(expiry.clusterId());
     Path marker = directory.resolve("." + prefix + SKIPPED);
@@ -232,11 +235,19 @@ final class BackupDirectory {
   }
 
   private BackupChecksum checksum(Backup backup) {
-    return verified.computeIfAbsent(backup, _ -> BackupChecksum.compare(backup.file()));
+    return verified.computeIfAbsent(backup, BackupDirectory::compare);
+  }
+
+  private static BackupChecksum compare(Backup backup) {
+    BackupChecksum checksum = BackupChecksum.compare(backup.file());
+    if (checksum.failed()) {
+      log.warn("daily backup: {}", checksum.text());
+    }
+    return checksum;
   }
 
   private boolean isCorrupt(Backup backup) {
-    return verified.containsKey(backup) && verified.get(backup).failed();
+    return verified.containsKey(backup) && verified.get(backup).result() == BackupChecksum.Result.MISMATCH;
   }
 
   /// Compares the complete backups with their checksums, unless `prune` has done so today.
@@ -255,7 +266,9 @@ final class BackupDirectory {
 
   /// Verifies today's share of the files that `backup` refers to, and marks corrupt ones, so that
   /// [#complete] replaces them. All backups share one copy of a file, which would stay corrupt.
-  void verifyFiles(Backup backup) throws IOException {
+  /// Returns the corrupt files.
+  List<StoredFile> verifyFiles(Backup backup) throws IOException {
+    List<StoredFile> corrupt = new ArrayList<>();
     FileDirectory files = FileDirectory.in(directory);
     List<StoredFile> all = BackupFiles.referencedBy(backup.file());
     long bytes = all.stream().mapToLong(StoredFile::size).sum();
@@ -266,8 +279,10 @@ final class BackupDirectory {
           && !files.isIntact(file)
           && files.markCorrupt(file)) {
         log.warn("daily backup: {} is corrupt; check the disk", files.path(file));
+        corrupt.add(file);
       }
     }
+    return corrupt;
   }
 
   private static boolean canRead(Path file) {

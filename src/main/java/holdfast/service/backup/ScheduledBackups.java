@@ -99,6 +99,12 @@ public final class ScheduledBackups {
 
   private Optional<Workers.Worker> worker = Optional.empty();
 
+  /// This server's uploaded files.
+  public interface OwnCopies {
+    /// Hashes the copy of `file`, and has it replaced if it is corrupt.
+    void verifyAgain(StoredFile file) throws IOException;
+  }
+
   /// @param config empty if this server makes no daily backups
   public ScheduledBackups(
       ServerId self, Optional<BackupConfig> config, String clusterName, InstantSource clock) {
@@ -145,10 +151,10 @@ public final class ScheduledBackups {
   }
 
   /// Starts the backup thread, if backups are configured.
-  public void start(Node node, SnapshotStore snapshots, Path dataDirectory) {
+  public void start(Node node, SnapshotStore snapshots, OwnCopies files, Path dataDirectory) {
     worker =
         directory.map(backups ->
-            WorkerThread.start("backup", new BackupTask(backups, node, snapshots, dataDirectory)));
+            WorkerThread.start("backup", new BackupTask(backups, node, snapshots, files, dataDirectory)));
   }
 
   /// Stops the backup thread, and waits until it no longer reads the store. The thread may still be
@@ -225,6 +231,7 @@ public final class ScheduledBackups {
     private final BackupDirectory backups;
     private final Node node;
     private final SnapshotStore snapshots;
+    private final OwnCopies files;
     private final Path dataDirectory;
     private long scanDueNanos = System.nanoTime();
     private boolean isCatchingUp;
@@ -245,7 +252,8 @@ public final class ScheduledBackups {
     /// Whether the backups may have links to the server's files.
     private boolean mayShareFiles = true;
 
-    BackupTask(BackupDirectory backups, Node node, SnapshotStore snapshots, Path dataDirectory) {
+    BackupTask(BackupDirectory backups, Node node, SnapshotStore snapshots, OwnCopies files, Path dataDirectory) {
+      this.files = files;
       this.dataDirectory = dataDirectory;
       this.backups = backups;
       this.node = node;
@@ -465,7 +473,10 @@ public final class ScheduledBackups {
 
     private void verifyFiles(Backup backup) {
       try {
-        backups.verifyFiles(backup);
+        for (StoredFile corrupt : backups.verifyFiles(backup)) {
+          // It may be a hard link to the server's copy, from which it will be replaced.
+          files.verifyAgain(corrupt);
+        }
       } catch (IOException e) {
         log.warn("daily backup: cannot verify the attached files: {}", FileOwner.describe(e));
       }

@@ -215,7 +215,7 @@ final class FileKeeper implements Workers.Work {
   }
 
   /// Verifies the SHA-256 of a copy. Marks a corrupt copy, so that it is fetched again.
-  private boolean hash(StoredFile file) throws IOException {
+  boolean hash(StoredFile file) throws IOException {
     if (directory.isIntact(file)) {
       verified.add(file);
       return true;

@@ -177,6 +177,12 @@ public final class FileService {
     this.uploads = new Uploads(settings, reads, views, keeper);
   }
 
+  /// Hashes this server's copy of `file` on the calling thread, even if it has been verified. A
+  /// corrupt copy is fetched again.
+  public void verifyAgain(StoredFile file) throws IOException {
+    var _ = keeper.hash(file);
+  }
+
   /// Starts the keeper's thread. Call it before clients can connect.
   public void start() throws IOException {
     directory.deletePartialFiles();

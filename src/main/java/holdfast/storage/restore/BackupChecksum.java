@@ -18,10 +18,21 @@ import java.util.HexFormat;
 /// `sha256sum`. That file is on disk before the backup gets its name. So a crash can leave a
 /// checksum without a backup, but no backup with a missing or outdated checksum.
 ///
-/// @param failed whether there is a checksum file that does not confirm the backup
 /// @param text the result, for the operator
-public record BackupChecksum(boolean failed, String text) {
+public record BackupChecksum(Result result, String text) {
   private static final int HASH_DIGITS = 64;
+
+  public enum Result {
+    MATCH,
+    NO_CHECKSUM,
+    MISMATCH,
+    UNREADABLE
+  }
+
+  /// Returns whether there is a checksum file that does not confirm the backup.
+  public boolean failed() {
+    return result == Result.MISMATCH || result == Result.UNREADABLE;
+  }
 
   /// Returns the path of the checksum file of `backup`.
   public static Path fileOf(Path backup) {
@@ -32,18 +43,18 @@ public record BackupChecksum(boolean failed, String text) {
   public static BackupChecksum compare(Path backup) {
     Path file = fileOf(backup);
     if (!Files.exists(file)) {
-      return new BackupChecksum(false, "no checksum was compared: " + file + " does not exist");
+      return new BackupChecksum(Result.NO_CHECKSUM, "no checksum was compared: " + file + " does not exist");
     }
     try {
       return recorded(backup).equalsIgnoreCase(hash(backup))
-          ? new BackupChecksum(false, "the backup matches the SHA-256 checksum in " + file)
+          ? new BackupChecksum(Result.MATCH, "the backup matches the SHA-256 checksum in " + file)
           : new BackupChecksum(
-              true,
+              Result.MISMATCH,
               "%s does not match the SHA-256 checksum in %s: one of them has changed since it was written. Use another copy if you have one"
                   .formatted(backup, file));
     } catch (IOException e) {
       return new BackupChecksum(
-          true, "cannot compare %s with its checksum: %s".formatted(backup, FileOwner.describe(e)));
+          Result.UNREADABLE, "cannot compare %s with its checksum: %s".formatted(backup, FileOwner.describe(e)));
     }
   }
 
