@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import holdfast.protocol.FakeProvider;
 import holdfast.protocol.FreePorts;
 import holdfast.protocol.RawClient;
+import holdfast.protocol.FileClient;
 import holdfast.protocol.ReleaseClients;
 import holdfast.protocol.ReleaseData;
 import holdfast.protocol.ReleaseResponses;
@@ -39,14 +40,21 @@ public final class ReleaseDataWriter {
   private static final int COMPLETE = 2;
   private static final int STOPPED = 3;
 
+  /// Longer jumps of the clocks do not count towards the day for which requests are kept.
+  private static final Duration JUMP = Duration.ofHours(11);
+
+  private static final int JUMPS = 3;
+
   private final ServerProcesses servers;
+  private final FaultShim shim;
   private final ReleaseData data;
   private final Path jar;
   private final String release;
   private final List<Integer> webPorts = FreePorts.take(ReleaseData.SERVERS);
 
-  private ReleaseDataWriter(ServerProcesses servers, Path jar) throws IOException {
+  private ReleaseDataWriter(ServerProcesses servers, FaultShim shim, Path jar) throws IOException {
     this.servers = servers;
+    this.shim = shim;
     this.data = new ReleaseData(servers.workDirectory());
     this.jar = jar;
     try (JarFile file = new JarFile(jar.toFile())) {
@@ -59,8 +67,9 @@ public final class ReleaseDataWriter {
     try (ServerProcesses servers = ServerProcesses.create(ReleaseData.SERVERS);
         FakeProvider provider =
             ReleaseData.startProvider(InstantSource.offset(InstantSource.system(), back))) {
-      servers.withFaults().advanceClocks(back);
-      new ReleaseDataWriter(servers, Path.of(arguments[0]).toAbsolutePath()).run(provider);
+      FaultShim shim = servers.withFaults();
+      shim.advanceClocks(back.minus(JUMP.multipliedBy(JUMPS)));
+      new ReleaseDataWriter(servers, shim, Path.of(arguments[0]).toAbsolutePath()).run(provider);
       servers.passed();
     }
   }
@@ -82,6 +91,11 @@ public final class ReleaseDataWriter {
             "{'username':'first','password':'%s','general':true}".formatted(TestServers.PASSWORD));
       }
       String cursor = ReleaseResponses.cursor(clients, "first");
+      passADay(clients);
+      readers.add("first");
+      if (ReleaseWrites.isAtLeast(release, "1.6")) {
+        readers.addAll(List.of("outside1", "married1", "outside2", "married2"));
+      }
       if (hasSso) {
         // On a busy machine, a server's first request to the provider can time out.
         await()
@@ -105,6 +119,42 @@ public final class ReleaseDataWriter {
       Files.write(file.getKey(), file.getValue());
     }
     pack();
+  }
+
+  /// Advances the clocks to `ReleaseData.WRITTEN`. Meanwhile a thread's root and a file expire, and
+  /// read marks are cleared, if the release can do that.
+  private void passADay(ReleaseClients clients) throws Exception {
+    try (RawClient first = clients.connect("first");
+        RawClient operator = servers.operator(COMPLETE)) {
+      first.ok("CREATE_ROOM", "{'room':'#fading'}");
+      long time = first.ok("SEND", "{'to':'#fading','text':'wilted tomatoes'}").path("time").asLong();
+      first.ok("SEND", "{'to':'#fading','text':'early reply','reply_to':1}");
+      first.ok("REACT", "{'conversation':'#fading','seq':1,'emoji':'👍'}");
+      first.ok("PIN", "{'room':'#fading','seq':1}");
+      String file = FileClient.upload(first, FileClient.image(200));
+      first.ok("SEND", "{'to':'#fading','text':'photo','files':[{'file':'%s','name':'a.png'}]}".formatted(file));
+      try (RawClient second = RawClient.connect(servers.clientPort(COMPLETE))) {
+        second.ok("REGISTER", TestServers.credentials("second"));
+        second.ok("LOGIN", TestServers.credentials("second"));
+        second.ok("JOIN_ROOM", "{'room':'#fading'}");
+        first.ok("SEND", "{'to':'@second','text':'unread'}");
+        second.ok("MARK_READ", "{'conversation':'@first','seq':1}");
+      }
+      for (int jump = 1; jump <= JUMPS; jump++) {
+        shim.advanceClocks(JUMP);
+        long reached = time + jump * JUMP.toMillis();
+        await()
+            .pollInterval(Duration.ofSeconds(1))
+            .until(() -> first.ask("SEND", "{'to':'@first','text':'tick'}").at("/payload/time").asLong(0) >= reached);
+      }
+      first.ok("SEND", "{'to':'#fading','text':'late reply','reply_to':1}");
+      if (ReleaseWrites.isAtLeast(release, "1.5")) {
+        operator.ok("SET_RETENTION", "{'days':1}");
+        await()
+            .until(() -> first.ok("HISTORY", "{'conversation':'#fading'}").path("messages").size() == 1);
+        operator.ok("SET_RETENTION", "{'days':36500}");
+      }
+    }
   }
 
   private void start(List<String> ssoSettings) throws Exception {

@@ -56,7 +56,7 @@ public final class ReleaseClients implements AutoCloseable {
   }
 
   /// Opens a further connection, which the caller closes.
-  RawClient connect(String account) throws Exception {
+  public RawClient connect(String account) throws Exception {
     RawClient client = account.equals(OPERATOR) ? operator.call() : RawClient.connect(port);
     if (!account.equals(OPERATOR) && !account.equals(NOBODY)) {
       String login =

@@ -13,8 +13,8 @@ import tools.jackson.databind.JsonNode;
 
 /// Writes every kind of data that a release has. Add a line for each new kind.
 ///
-/// Push subscriptions are missing, because a released server accepts only real push services. So
-/// are expired messages, because retention takes at least a day.
+/// Push subscriptions are missing, because a released server accepts only real push services.
+/// `ReleaseDataWriter` adds what takes a day: expired messages and cleared read marks.
 public final class ReleaseWrites {
   /// One request per line: the first release that has it, the sender, the type and the payload.
   /// `$r` is the round, which keeps the names of different rounds apart.
@@ -117,6 +117,35 @@ public final class ReleaseWrites {
       1.5 operator REMOVE_ACCOUNT {'username':'erased$r','messages':true}
       1.5 operator REMOVE_MESSAGES {'username':'erased$r'}
       1.5 operator SET_RETENTION {'days':36500}
+      1.6 alice$r CREATE_ROOM {'room':'#draft$r','private':true}
+      1.6 alice$r ADD_MEMBERS {'room':'#draft$r','usernames':['bob$r']}
+      1.6 alice$r SET_ROOM {'room':'#draft$r','reserve_all':true}
+      1.6 alice$r RENAME_ROOM {'room':'#draft$r','name':'#launch$r'}
+      1.6 operator ISSUE_EXTERNAL_LINK {'invite_code':'external-invite-code-$r','rooms':['#launch$r'],'uses':2}
+      1.6 nobody REGISTER {'username':'outside$r',$password,'invite_code':'external-invite-code-$r'}
+      1.6 outside$r SEND {'to':'#launch$r','text':'contracted tomatoes'}
+      1.6 nobody REGISTER {'username':'maiden$r',$password}
+      1.6 operator ADD_ACCOUNTS {'room':'#launch$r','usernames':['maiden$r']}
+      1.6 maiden$r SEND {'to':'#draft$r','text':'sent to an alias, @bob$r'}
+      1.6 maiden$r SEND {'to':'@alice$r','text':'under my first name'}
+      1.6 operator RENAME_ACCOUNT {'username':'maiden$r','name':'married$r'}
+      1.6 operator CREATE_ACCOUNT {'username':'robot$r',$password,'bot':true,'responsible':'bob$r'}
+      1.6 nobody REGISTER {'username':'leaver$r',$password}
+      1.6 leaver$r CREATE_ROOM {'room':'#handed$r'}
+      1.6 leaver$r SEND {'to':'#handed$r','text':'held tomatoes'}
+      1.6 operator DISABLE_ACCOUNT {'username':'leaver$r','successor':'carol$r'}
+      1.6 operator SET_HOLD {'room':'#handed$r'}
+      1.6 bob$r CREATE_ROOM {'room':'#welcome$r'}
+      1.6 operator SET_DEFAULT_ROOM {'room':'#welcome$r'}
+      1.6 bob$r CREATE_ROOM {'room':'#reserved$r','private':true}
+      1.6 bob$r DELETE_ROOM {'room':'#reserved$r'}
+      1.6 nobody REGISTER {'username':'forgotten$r',$password}
+      1.6 forgotten$r JOIN_ROOM {'room':'#garden$r'}
+      1.6 forgotten$r REACT {'conversation':'#garden$r','seq':4,'emoji':'👍'}
+      1.6 forgotten$r LEAVE_ROOM {'room':'#garden$r','reason':'erased tomatoes'}
+      1.6 operator REMOVE_ACCOUNT {'username':'forgotten$r','messages':true}
+      1.6 operator REMOVE_MESSAGES {'username':'forgotten$r'}
+      1.6 operator IMPORT_ACCOUNT {'source':$r,'item':$r6,'username':'visitor$r','external':true}
       1.0 operator SET_REGISTRATION {'registration':'invite'}
       """;
 
@@ -181,7 +210,10 @@ public final class ReleaseWrites {
             .until(
                 () -> client.ask(type, complete, header),
                 one -> !one.at("/payload/code").asString("").matches("BUSY|RATE_LIMITED"));
-    RawClient.okPayload(response);
+    JsonNode next = RawClient.okPayload(response).path("next");
+    if (type.equals("REMOVE_MESSAGES") && !next.isMissingNode()) {
+      send(client, type, payload.replaceFirst("(,'after':.*)?}$", ",'after':%s}".formatted(next)));
+    }
   }
 
   private static String avatar() throws IOException {

@@ -130,6 +130,38 @@ public final class GoldenLogWriter {
       IMPORT_MEMBER $importer,$conversation,'whom':$whom,'owner':$flag
       END_IMPORT $importer,'item':$item,'pins':[1],'abandon':$abandon
       ISSUE_CLAIM $importer,'whom':$whom,'password_hash':'?$id'
+      SEND $user,$conversation,'text':'hello','seen':0
+      WITHDRAW $withdrawal
+      EDIT $user,$conversation,'message':$message,'text':'again','old_text':'$oldtext'
+      SET_PREFERENCE $user,'name':'ignore','value':'$whomname','add':'$whomname'
+      SET_PREFERENCE $user,'name':'ignore','value':'$whomname','remove':'$whomname'
+      DELETE_ROOM $user,'room':$room
+      DELETE_ACCOUNT $user,'verified':'$password','rooms':[$room]
+      REMOVE_ROOM $operator,'room':$room
+      REMOVE_ACCOUNT $operator,'whom':$whom,'rooms':[],'messages':$flag
+      REMOVE_ACCOUNT $operator,'whom':$whom,'rooms':[$room],'messages':$flag
+      REMOVE_MESSAGES $operator,$written
+      SET_RETENTION $operator,'age_ms':$age
+      EXPIRE 'messages':[$oldest]
+      CLEAR 'requests':100
+      RENAME_ROOM $user,'room':$room,'name':'$newroom'
+      RENAME_ROOM $operator,'room':$room,'name':'$newroom'
+      ADD_MEMBERS $user,'room':$room,'accounts':[$whom]
+      SET_ROOM $user,'room':$room,'reserve_all':$flag
+      ADD_ACCOUNTS $operator,'room':$room,'accounts':[$whom]
+      SET_DEFAULT_ROOM $operator,'room':$room,'remove':$rarely
+      SET_HOLD $operator,'room':$room,'remove':$flag
+      RENAME_ACCOUNT $operator,'whom':$whom,'name':'$newname'
+      SET_EXTERNAL $operator,'whom':$whom,'remove':$flag
+      SET_INVITE_CODE $operator,'invite_code':'$code','room':0,'uses':$n,'days':$n,'external_rooms':[$room]
+      SET_BOT $operator,'whom':$whom,'remove':$flag,'responsible':$actor
+      CREATE_ACCOUNT $operator,'username':'$name','password_hash':'once $id','bot':true,'responsible':$actor
+      RESET_PASSWORD $operator,'whom':$whom,'password_hash':'hash $id','bot':true
+      DISABLE_ACCOUNT $operator,'whom':$whom,'disabled':true,'successor':$actor
+      REMOVE_ACCOUNT $operator,'whom':$whom,'rooms':[],'messages':$flag,'successor':$actor
+      ERASE_ACCOUNT $operator,'whom':$anyone,'rooms':[$room],'last':$flag
+      IMPORT_ACCOUNT $importer,'source':1,'item':$id,'whom':'$name','name':'','folded':'','disabled':false,'existing':false,'external':true
+      ISSUE_CLAIM $importer,'whom':$whom,'password_hash':'?$id','address':'address $n'
       """;
 
   /// The commands that lift the restrictions under which most other commands are rejected.
@@ -324,11 +356,31 @@ public final class GoldenLogWriter {
       case "identity" -> "{'issuer':'https://id','subject':'%s'}".formatted(whom.id());
       case "room" -> Long.toString(room);
       case "roomname" -> state.room(room).orElseThrow().name();
-      case "conversation" ->
-          conversation.isRoom()
-              ? "'room':" + room
-              : "'direct':[%s,%s]".formatted(conversation.low(), conversation.high());
+      case "conversation" -> fields(conversation);
       case "message" -> Long.toString(message());
+      case "oldest" ->
+          Long.toString(
+              state
+                  .messageAt(conversation, state.expired(conversation).seq() + 1)
+                  .map(Message::id)
+                  .orElseGet(this::message));
+      case "oldtext" -> text(Command.Edit.digestOf(pick(List.of("edited", "look", "hello"))));
+      case "written" -> {
+        Message message = pick(messages);
+        yield "'whom':%s,%s,'messages':[%s]"
+            .formatted(message.sender(), fields(message.conversation()), message.id());
+      }
+      case "withdrawal" -> {
+        Message message = messages.get(messages.size() - 1 - random.nextInt(RECENT));
+        String sendId = random.nextBoolean() ? message.request().requestId() : "r" + id;
+        yield "'account':%s,'request_id':'withdraw\\\\t%s','digest':'%s'"
+            .formatted(message.sender(), sendId.replace("\t", ""), text(new Digest(0, 0)));
+      }
+      case "age" -> Long.toString(random.nextInt(3) * ChatLimits.DAY_MS);
+      case "anyone" -> Long.toString(pick(accounts));
+      case "newname" -> random.nextInt(3) == 0 ? actor.username() : "renamed" + id;
+      case "newroom" ->
+          random.nextInt(3) == 0 ? state.room(pick(rooms)).orElseThrow().name() : "#renamed" + id;
       case "next" -> Long.toString(state.lastSeq(conversation) + random.nextInt(3));
       case "item" -> Long.toString(lockedItem());
       case "code" -> text(new Digest(state.commandVersion() * 10L + random.nextInt(4), 0));
@@ -343,6 +395,12 @@ public final class GoldenLogWriter {
       case "registration" -> pick(List.of("open", "invite", "team", "closed"));
       default -> throw new IllegalArgumentException(variable);
     };
+  }
+
+  private static String fields(ConversationId conversation) {
+    return conversation.isRoom()
+        ? "'room':" + conversation.roomId()
+        : "'direct':[%s,%s]".formatted(conversation.low(), conversation.high());
   }
 
   private String login() {
