@@ -44,17 +44,17 @@ HOLDFAST_LOG=DEBUG logs more; HOLDFAST_JAVA_OPTS replaces the JVM tuning flags.
 END
 }
 
-# Resolves a chain of symbolic links (readlink -f is not portable).
-resolve() {
-  local path=$1 target
-  while [ -L "$path" ]; do
-    target=$(readlink "$path")
-    case $target in
-      /*) path=$target ;;
-      *) path=$(dirname "$path")/$target ;;
+# Changes to the real directory of the file $1, following a chain of symbolic links (readlink -f is not portable).
+enter_directory_of() {
+  local path=$1
+  while :; do
+    case $path in
+      */*) cd -P -- "${path%/*}/" ;;
+      *) cd -P . ;;
     esac
+    [ -L "${path##*/}" ] || return 0
+    path=$(readlink "./${path##*/}")
   done
-  printf '%s/%s\n' "$(cd -P "$(dirname "$path")" && pwd)" "$(basename "$path")"
 }
 
 # Prints the directories that may contain a JDK, most likely first, one per line.
@@ -64,7 +64,7 @@ jdk_candidates() {
     printf '%s\n' "$JAVA_HOME"
   fi
   if on_path=$(command -v java); then
-    dirname "$(dirname "$(resolve "$on_path")")"
+    (enter_directory_of "$on_path" && cd .. && pwd)
   fi
   if [ -x /usr/libexec/java_home ]; then
     /usr/libexec/java_home -v "$JAVA_MIN+" 2>/dev/null || true
@@ -80,9 +80,9 @@ jdk_candidates() {
 
 # Prints the major version of the Java in directory $1, or 0 if there is none.
 java_major() {
-  local home=$1 version=""
-  if [ -r "$home/release" ]; then
-    version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release" | sed -n 1p)
+  local home=$1 version="" declared='JAVA_VERSION="([0-9]+)'
+  if [ -r "$home/release" ] && [[ $(<"$home/release") =~ $declared ]]; then
+    version=${BASH_REMATCH[1]}
   fi
   if [ -z "$version" ]; then
     version=$("$home/bin/java" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | sed -n 1p) || version=""
@@ -281,7 +281,7 @@ newest_program() {
   [ -n "$program" ]
 }
 
-root=$(dirname "$(resolve "${BASH_SOURCE[0]}")")
+root=$(enter_directory_of "${BASH_SOURCE[0]}" && pwd)
 jar=$root/target/holdfast.jar
 cache=$root/target/holdfast.aot
 launcher=$root/src/main/launcher/holdfast

@@ -1,7 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- One line per event on stderr: time (UTC), level, thread, class, text; or JSON (log.format). HOLDFAST_LOG sets the level (TRACE, DEBUG, INFO,
-     WARN, ERROR, OFF). Interactive commands set the property holdfast.log instead, so that log lines
-     do not garble their screen. -->
+     WARN, ERROR, OFF). The property holdfast.log overrides it. Only the commands that run a server load this file. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">

@@ -1,7 +1,6 @@
 package holdfast.api;
 
 import holdfast.util.RecordShape;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -9,12 +8,8 @@ import java.util.Set;
 /// Maps between request classes and their protocol names, such as JOIN_ROOM for
 /// [ClientRequest.JoinRoom].
 public final class RequestTypes {
-  private static final Map<String, Class<? extends ClientRequest>> BY_NAME = new LinkedHashMap<>();
-
-  static {
-    RecordShape.records(ClientRequest.class)
-        .forEach(type -> BY_NAME.put(RecordShape.of(type).typeName(), type));
-  }
+  private static final Map<String, Class<? extends ClientRequest>> BY_NAME =
+      RecordShape.byTypeName(ClientRequest.class);
 
   private RequestTypes() {}
 

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -98,7 +99,9 @@ final class ChatCommand extends ConfiguredCommand {
   @Override
   public Integer call() throws ConfigException {
     Path state = UserDirectories.state(System.getenv());
-    return ConsoleStart.run(settings().savingServersIn(state), options(), System.getenv());
+    CompletableFuture<ClientSettings> settings = settings();
+    return ConsoleStart.run(
+        () -> settings.join().savingServersIn(state), options(), System.getenv());
   }
 
   ConsoleStart.Options options() {
@@ -114,36 +117,39 @@ final class ChatCommand extends ConfiguredCommand {
                 "--to " + name + ": use the form bob or '#room', with the quotes"));
   }
 
-  /// Returns the client settings. Servers are authenticated by `--fingerprint` if it is given, then
-  /// by the cluster secret if this user can read it, and otherwise by trust on first use.
-  private ClientSettings settings() throws ConfigException {
-    List<HostPort> addresses = addresses();
-    ClientSettings remembering =
-        ClientSettings.of(addresses, "Console on " + System.getProperty("os.name"));
-    if (fingerprint.isPresent()) {
-      return remembering.trusting(ServerTrust.of(fingerprint.get()));
-    }
+  /// Returns the client settings, which follow in the background: reading this machine's logs takes
+  /// about as long as opening the terminal. Servers are authenticated by `--fingerprint` if it is
+  /// given, then by the cluster secret if this user can read it, and otherwise by trust on first
+  /// use.
+  CompletableFuture<ClientSettings> settings() throws ConfigException {
+    Optional<ServerTrust> given = fingerprint.map(ServerTrust::of);
     if (!servers.isEmpty()) {
-      return remembering;
+      return CompletableFuture.completedFuture(settings(givenAddresses(), given));
     }
     ServerConfig config = options.loadForChat();
-    return config.secret().isPresent()
-        ? remembering.trusting(OperatorClient.trust(config))
-        : remembering;
+    Optional<ServerTrust> trust =
+        given.or(() -> config.secret().map(_ -> OperatorClient.trust(config)));
+    return CompletableFuture.supplyAsync(() -> settings(knownAddresses(config), trust));
   }
 
-  /// Returns the servers given as arguments, or those that the config file or this machine's data
-  /// knows. The client learns the current members from the first that responds.
-  List<HostPort> addresses() throws ConfigException {
-    if (servers.isEmpty()) {
-      ServerConfig config = options.loadForChat();
-      List<Member> stored = ClusterStatus.storedMembers(config).orElse(List.of());
-      return Stream.concat(config.servers().stream(), stored.stream())
-          .map(config::dialed)
-          .map(member -> new HostPort(member.host(), member.clientPort()))
-          .distinct()
-          .toList();
-    }
+  private static ClientSettings settings(List<HostPort> addresses, Optional<ServerTrust> trust) {
+    ClientSettings remembering =
+        ClientSettings.of(addresses, "Console on " + System.getProperty("os.name"));
+    return trust.map(remembering::trusting).orElse(remembering);
+  }
+
+  /// Returns the servers that the config file or this machine's data knows. The client learns the
+  /// current members from the first that responds.
+  private static List<HostPort> knownAddresses(ServerConfig config) {
+    List<Member> stored = ClusterStatus.storedMembers(config).orElse(List.of());
+    return Stream.concat(config.servers().stream(), stored.stream())
+        .map(config::dialed)
+        .map(member -> new HostPort(member.host(), member.clientPort()))
+        .distinct()
+        .toList();
+  }
+
+  private List<HostPort> givenAddresses() {
     List<HostPort> addresses = new ArrayList<>();
     for (String server : servers) {
       addresses.add(

@@ -2,6 +2,7 @@ package holdfast.command;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.InvalidRequestException;
+import holdfast.api.OkPayload;
 import holdfast.client.ChatException;
 import holdfast.config.ConfigException;
 import holdfast.config.ConfigParsers;
@@ -18,8 +19,10 @@ import holdfast.util.JournalPriority;
 import holdfast.util.LogEncoder;
 import holdfast.util.StandardOutput;
 import holdfast.util.TextFile;
+import holdfast.wire.ClientCodec;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.lang.reflect.Method;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.helpers.NOP_FallbackServiceProvider;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -122,6 +126,9 @@ public final class HoldfastCommand implements Runnable {
         && "Linux".equals(System.getProperty("os.name"))) {
       System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
     }
+    if (arguments.length > 0 && !arguments[0].startsWith("-")) {
+      prepareJson(arguments[0]);
+    }
     EnvironmentProxy.allowPasswords();
     StandardOutput.install(System::exit);
     try {
@@ -133,12 +140,24 @@ public final class HoldfastCommand implements Runnable {
     System.exit(StandardOutput.exitStatus(commandLine(arguments).execute(arguments)));
   }
 
+  /// Initializes Jackson on another thread, for the first responses that `command` will read. That
+  /// takes longer than parsing the arguments and the config file. It must not log, because
+  /// `execute` has yet to choose the logger.
+  private static void prepareJson(String command) {
+    List<Class<? extends OkPayload>> responses =
+        command.equals("chat")
+            ? List.of(
+                OkPayload.Hello.class, OkPayload.LoggedIn.class, OkPayload.Conversations.class)
+            : List.of(OkPayload.Status.class);
+    Thread.ofPlatform().name("json-prepare").daemon().start(() -> ClientCodec.prepare(responses));
+  }
+
   /// Creates the parser. If `arguments` start with a subcommand, only that subcommand is
   /// registered: scanning the options of all subcommands would take a fifth of a server's startup
   /// time.
   public static CommandLine commandLine(String... arguments) {
     CommandLine line = new CommandLine(new HoldfastCommand());
-    subcommands(arguments).forEach(line::addSubcommand);
+    subcommands(arguments).forEach(type -> line.addSubcommand(withOperations(type, arguments)));
     Optional.ofNullable(line.getSubcommands().get("help"))
         .ifPresent(help -> help.getCommandSpec().usageMessage().hidden(true));
     line.setCommandName(System.getProperty("holdfast.program", "holdfast"));
@@ -230,12 +249,35 @@ public final class HoldfastCommand implements Runnable {
     return SUBCOMMANDS;
   }
 
+  /// Creates the parser of a subcommand. If that does not add its operations itself, adds the one
+  /// that `arguments` name, or else all of them: scanning those of `user` takes a tenth of a
+  /// second.
+  private static CommandLine withOperations(Class<?> subcommand, String... arguments) {
+    CommandLine line = new CommandLine(subcommand);
+    Command command = subcommand.getAnnotation(Command.class);
+    if (!command.addMethodSubcommands()) {
+      List<Method> all = CommandLine.getCommandMethods(subcommand, null);
+      String given =
+          arguments.length > 1 && arguments[0].equals(command.name()) ? arguments[1] : "";
+      List<Method> named = all.stream().filter(method -> nameOf(method).equals(given)).toList();
+      (named.isEmpty() ? all : named).forEach(line::addSubcommand);
+    }
+    return line;
+  }
+
+  private static String nameOf(Method operation) {
+    String name = operation.getAnnotation(Command.class).name();
+    return name.equals(CommandSpec.DEFAULT_COMMAND_NAME) ? operation.getName() : name;
+  }
+
   private static int execute(ParseResult parsed) {
     boolean isServer =
         parsed.hasSubcommand()
             && SERVER_COMMANDS.contains(parsed.subcommand().commandSpec().userObject().getClass());
     if (!isServer) {
-      System.setProperty("holdfast.log", "OFF");
+      // Logback would take a tenth of a short command's time to read its configuration.
+      System.setProperty("slf4j.provider", NOP_FallbackServiceProvider.class.getName());
+      System.setProperty("slf4j.internal.verbosity", "WARN");
     }
     filterOutput(parsed);
     return new CommandLine.RunLast().execute(parsed);

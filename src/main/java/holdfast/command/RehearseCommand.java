@@ -197,7 +197,8 @@ final class RehearseCommand implements Callable<Integer> {
                     RequestHeader.PLAIN, "line", Optional.empty(), Optional.empty(), PAGE),
                 OkPayload.SearchResults.class));
       }
-      ConsoleRehearsal.run(settings(cluster), NAME, PASSWORD, ROOM, CONSOLE_TIMEOUT)
+      Path state = cluster.config().file().resolveSibling("console");
+      ConsoleRehearsal.run(settings(cluster), NAME, PASSWORD, ROOM, state, CONSOLE_TIMEOUT)
           .ifPresent(failure -> log.warn("the console will start more slowly", failure));
       runShortCommands(cluster);
       restart(cluster, awaitAllUp(cluster), Server::stop, writer);
@@ -210,15 +211,17 @@ final class RehearseCommand implements Callable<Integer> {
 
   /// Runs the commands that operators wait for. Only the classes that they load matter.
   private static void runShortCommands(LocalCluster cluster) {
-    for (String command : SHORT_COMMANDS) {
-      String[] arguments =
-          Stream.concat(
-                  Stream.of(command.split(" ", -1)),
-                  Stream.of("--config", cluster.config().file().toString()))
-              .toArray(String[]::new);
-      HoldfastCommand.commandLine(arguments).execute(arguments);
-    }
+    var _ = ClusterStatus.storedMembers(cluster.config());
+    SHORT_COMMANDS.forEach(command -> run(cluster, command.split(" ", -1)));
+    run(cluster, "backup", cluster.config().file().resolveSibling("rehearsal.backup").toString());
     HoldfastCommand.commandLine().execute("--help");
+  }
+
+  private static void run(LocalCluster cluster, String... words) {
+    String[] arguments =
+        Stream.concat(Stream.of(words), Stream.of("--config", cluster.config().file().toString()))
+            .toArray(String[]::new);
+    HoldfastCommand.commandLine(arguments).execute(arguments);
   }
 
   private void restart(LocalCluster cluster, ServerId id, Consumer<Server> exit, ChatClient writer)

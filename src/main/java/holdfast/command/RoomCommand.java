@@ -32,6 +32,7 @@ import picocli.CommandLine.ScopeType;
       "Examples: room list        room hold '#dispute'        room delete '#old-project'"
     },
     scope = ScopeType.INHERIT,
+    addMethodSubcommands = false,
     mixinStandardHelpOptions = true)
 final class RoomCommand extends ConfiguredCommand {
   private static final String ROW = "%-24s  %-26s  %8s  %-23s  %-24s  %s%n";

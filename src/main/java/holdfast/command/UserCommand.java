@@ -53,6 +53,7 @@ import picocli.CommandLine.ScopeType;
       "Examples: user reset bob        user invite --uses 20 --room '#welcome'"
     },
     scope = ScopeType.INHERIT,
+    addMethodSubcommands = false,
     mixinStandardHelpOptions = true)
 final class UserCommand extends ConfiguredCommand {
   private static final String ROW = "%-32s  %-23s  %-23s  %-16s  %s%n";

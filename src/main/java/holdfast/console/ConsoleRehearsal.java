@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneId;
@@ -27,11 +28,18 @@ public final class ConsoleRehearsal {
 
   /// Signs in, writes to `room`, and quits. Returns why that has failed or timed out, if it has.
   /// The servers need their cache in that case, too.
+  ///
+  /// @param state the directory for what the console saves
   public static Optional<Exception> run(
-      ClientSettings settings, String user, String password, String room, Duration timeout)
+      ClientSettings settings,
+      String user,
+      String password,
+      String room,
+      Path state,
+      Duration timeout)
       throws InterruptedException {
     FutureTask<Integer> session =
-        new FutureTask<>(() -> chat(settings, user, password, room, timeout));
+        new FutureTask<>(() -> chat(settings, user, password, room, state, timeout));
     Thread.ofPlatform().name("console-rehearsal").daemon().start(session);
     try {
       int status = session.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -46,7 +54,12 @@ public final class ConsoleRehearsal {
   }
 
   private static int chat(
-      ClientSettings settings, String user, String password, String room, Duration timeout)
+      ClientSettings settings,
+      String user,
+      String password,
+      String room,
+      Path state,
+      Duration timeout)
       throws IOException {
     // The training run has no terminal, but looking for one loads JLine's native bindings.
     TerminalBuilder.builder().system(true).dumb(true).graphemeCluster(false).build().close();
@@ -64,14 +77,19 @@ public final class ConsoleRehearsal {
       try (Screen screen = new TerminalScreen(terminal, InputStream.nullInputStream(), true)) {
         keys.write(lines.getBytes(StandardCharsets.UTF_8));
         keys.flush();
-        return new Console(
-                screen,
-                ZoneId.systemDefault(),
-                settings,
-                timeout,
-                InstantSource.system(),
-                Optional.empty())
-            .run(user, Optional.of(password));
+        SavedSessions sessions = new SavedSessions(state, settings.servers());
+        int status =
+            new Console(
+                    screen,
+                    ZoneId.systemDefault(),
+                    settings.savingServersIn(state),
+                    timeout,
+                    InstantSource.system(),
+                    Optional.of(sessions))
+                .run(user, Optional.of(password));
+        // The usual start reads a saved session.
+        var _ = sessions.find(user);
+        return status;
       }
     }
   }

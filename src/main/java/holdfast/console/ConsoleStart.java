@@ -19,6 +19,7 @@ import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
@@ -34,10 +35,12 @@ public final class ConsoleStart {
 
   /// Runs until the user quits or the script's input ends.
   ///
+  /// @param pendingSettings may block, and is called once the terminal is open
   /// @return the exit status, one of the constants of `Console`
-  public static int run(ClientSettings settings, Options options, Map<String, String> environment) {
+  public static int run(
+      Supplier<ClientSettings> pendingSettings, Options options, Map<String, String> environment) {
     if (options.isScript()) {
-      return script(settings, options);
+      return script(pendingSettings.get(), options);
     }
     Optional<String> password;
     try {
@@ -50,6 +53,7 @@ public final class ConsoleStart {
       return Console.USAGE_ERROR;
     }
     try (Screen screen = screen(options, environment)) {
+      ClientSettings settings = pendingSettings.get();
       // Sessions are saved only at a terminal. A program on a pipe signs in each time.
       Optional<SavedSessions> sessions =
           screen.echoes()

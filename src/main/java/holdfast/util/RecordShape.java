@@ -40,7 +40,7 @@ public record RecordShape(String typeName, List<Component> components, Construct
           RecordComponent[] all = type.getRecordComponents();
           try {
             return new RecordShape(
-                snakeCase(type.getSimpleName()).toUpperCase(Locale.ROOT),
+                typeName(type),
                 Arrays.stream(all).map(RecordShape::component).toList(),
                 type.getDeclaredConstructor(
                     Arrays.stream(all).map(RecordComponent::getType).toArray(Class<?>[]::new)));
@@ -117,8 +117,20 @@ public record RecordShape(String typeName, List<Component> components, Construct
     };
   }
 
+  private static String typeName(Class<?> type) {
+    return snakeCase(type.getSimpleName()).toUpperCase(Locale.ROOT);
+  }
+
   private static String snakeCase(String name) {
-    return name.replaceAll("(?<=.)([A-Z])", "_$1").toLowerCase(Locale.ROOT);
+    StringBuilder words = new StringBuilder();
+    for (int i = 0; i < name.length(); i++) {
+      char letter = name.charAt(i);
+      if (Character.isUpperCase(letter) && !words.isEmpty()) {
+        words.append('_');
+      }
+      words.append(Character.toLowerCase(letter));
+    }
+    return words.toString();
   }
 
   /// Returns the shape of a record class.
@@ -139,7 +151,7 @@ public record RecordShape(String typeName, List<Component> components, Construct
   /// Returns the records that implement the sealed interface `common`, by type name.
   public static <T> Map<String, Class<? extends T>> byTypeName(Class<T> common) {
     Map<String, Class<? extends T>> byName = new LinkedHashMap<>();
-    records(common).forEach(type -> byName.put(of(type).typeName(), type));
+    records(common).forEach(type -> byName.put(typeName(type), type));
     return byName;
   }
 }

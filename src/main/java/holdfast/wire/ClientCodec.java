@@ -3,10 +3,12 @@ package holdfast.wire;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.api.ServerEvent;
 import holdfast.util.Max;
 import holdfast.util.RecordShape;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -29,6 +31,13 @@ public final class ClientCodec {
   private record AcceptedPayload(boolean accepted) {}
 
   private ClientCodec() {}
+
+  /// Does in advance what a client's first request and the first of these responses would take a
+  /// few tenths of a second for.
+  public static void prepare(List<Class<? extends OkPayload>> responses) {
+    byte[] _ = request(Optional.empty(), new ClientRequest.Status(RequestHeader.PLAIN));
+    responses.forEach(Json::prepareReader);
+  }
 
   /// Parses a request and performs the checks that need no server state: types, lengths, name
   /// syntax and limits. Names are converted to lower case. The bare words PING, STATUS, HELP and

@@ -121,9 +121,13 @@ public final class Json {
   /// record takes milliseconds, and the first use of this class much longer.
   public static void prepare(Collection<? extends Class<?>> records) {
     for (Class<?> type : records) {
-      ObjectReader _ = READERS.get(type);
+      prepareReader(type);
       ObjectWriter _ = MAPPER.writerFor(type);
     }
+  }
+
+  static void prepareReader(Class<?> type) {
+    ObjectReader _ = READERS.get(type);
   }
 
   // ---- writing

@@ -40,18 +40,21 @@ final class ChatCommandTest {
   void serversDefaultToConfigurationFile() throws Exception {
     assertEquals(
         List.of(new HostPort("127.0.0.1", 18_091), new HostPort("127.0.0.1", 18_092)),
-        chat().addresses());
+        chat().settings().join().servers());
   }
 
   @Test
   void serverOptionsReplaceConfigurationFile() throws Exception {
     assertEquals(
         List.of(new HostPort("chat.example", 8_091), new HostPort("::1", 8_093)),
-        chat("--server", "chat.example:8091", "--server", "[::1]:8093").addresses());
+        chat("--server", "chat.example:8091", "--server", "[::1]:8093")
+            .settings()
+            .join()
+            .servers());
     config = "--config=" + temp.resolve("there-is-none");
     assertEquals(
         List.of(new HostPort("chat.example", 8_091)),
-        chat("--server=chat.example:8091").addresses());
+        chat("--server=chat.example:8091").settings().join().servers());
   }
 
   @Test
@@ -59,13 +62,13 @@ final class ChatCommandTest {
     Files.writeString(
         temp.resolve("servers.properties"),
         "server.1=192.0.2.1:8091:8081\nhttp.address=0.0.0.0\ntls.certificate=a.pem\ntls.key=b.pem\n");
-    assertEquals(List.of(new HostPort("192.0.2.1", 8_091)), chat().addresses());
+    assertEquals(List.of(new HostPort("192.0.2.1", 8_091)), chat().settings().join().servers());
   }
 
   @Test
   void invalidAddressIsUsageError() {
     ChatCommand chat = chat("--server", "chat.example");
-    ParameterException rejected = assertThrows(ParameterException.class, chat::addresses);
+    ParameterException rejected = assertThrows(ParameterException.class, chat::settings);
     assertTrue(rejected.getMessage().contains("use the form 127.0.0.1:8091"), rejected::getMessage);
   }
 

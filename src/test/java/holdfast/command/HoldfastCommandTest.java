@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -222,6 +223,26 @@ final class HoldfastCommandTest {
     }
     assertEquals(all, HoldfastCommand.commandLine("--help").getSubcommands().keySet());
     assertEquals(all, HoldfastCommand.commandLine("statsu").getSubcommands().keySet());
+  }
+
+  @Test
+  void onlyGivenOperationIsLoaded() {
+    for (String command : Set.of("user", "room")) {
+      Map<String, CommandLine> all = operations(command, command, "--help");
+      assertTrue(all.size() > 5, all::toString);
+      for (CommandLine operation : all.values()) {
+        String name = operation.getCommandName();
+        Map<String, CommandLine> loaded = operations(command, command, name);
+        assertEquals(operation.getCommandSpec().names(), loaded.keySet());
+        assertEquals(operation.getUsageMessage(), loaded.get(name).getUsageMessage());
+      }
+      assertEquals(all.keySet(), operations(command, command, "lsit").keySet());
+      assertEquals(all.keySet(), operations(command, "help", "list").keySet());
+    }
+  }
+
+  private static Map<String, CommandLine> operations(String command, String... arguments) {
+    return HoldfastCommand.commandLine(arguments).getSubcommands().get(command).getSubcommands();
   }
 
   @Test

@@ -272,7 +272,7 @@ final class RestoreCommandTest {
       servers.server(1).close();
       assertEquals(0, run(directory, "health", "2", "--live"), printed::toString);
       ChatCommand chat = CommandLine.populateCommand(new ChatCommand(), "--config=" + file);
-      assertEquals(3, chat.addresses().size());
+      assertEquals(3, chat.settings().join().servers().size());
       servers.server(2).close();
       assertEquals(1, run(directory, "check", "accept-loss", "2"), printed::toString);
       Facts.assertMentions(printed.toString(), "Server 3");

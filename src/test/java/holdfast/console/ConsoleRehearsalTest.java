@@ -19,13 +19,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ConsoleRehearsalTest {
-  private static Optional<Exception> rehearse(int port, String user, Duration timeout)
+  @TempDir Path state;
+
+  private Optional<Exception> rehearse(int port, String user, Duration timeout)
       throws InterruptedException {
     ClientSettings settings =
         new ClientSettings(
                 List.of(new HostPort("127.0.0.1", port)), "test", ClientFixture.LONG_TIMEOUTS)
             .trusting(ServerTrust.unencrypted());
-    return ConsoleRehearsal.run(settings, user, TestServers.PASSWORD, "#stage", timeout);
+    return ConsoleRehearsal.run(settings, user, TestServers.PASSWORD, "#stage", state, timeout);
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -358,7 +359,10 @@ final class LogFile {
 
   private LogTail tail() throws IOException {
     try (Records rest = new Records(end)) {
-      return new LogTail(rest.in.readAllBytes(), end, salt + end);
+      byte[] bytes = new byte[Math.toIntExact(Math.max(0, rest.size - end))];
+      int length = rest.in.readNBytes(bytes, 0, bytes.length);
+      return new LogTail(
+          length == bytes.length ? bytes : Arrays.copyOf(bytes, length), end, salt + end);
     }
   }
 

@@ -19,6 +19,9 @@ import java.util.List;
 final class LogTail {
   static final int SECTOR_BYTES = 512;
 
+  /// The size of the blocks of zeros that are skipped with one comparison.
+  private static final int SKIP_BYTES = 8 << 10;
+
   // Offsets in a record; see `LogFile.write` and `Step.put`.
   private static final int LENGTH_AT = 8;
   private static final int CRC_AT = 12;
@@ -54,23 +57,28 @@ final class LogTail {
 
   /// Returns the bytes up to the last nonzero one.
   byte[] written() {
+    return Arrays.copyOf(bytes.array(), writtenLength());
+  }
+
+  private int writtenLength() {
     int length = bytes.limit();
-    // Most of a preallocated file is zeros: skip them a sector at a time.
-    byte[] zeros = new byte[SECTOR_BYTES];
-    while (length >= SECTOR_BYTES
-        && Arrays.equals(bytes.array(), length - SECTOR_BYTES, length, zeros, 0, SECTOR_BYTES)) {
-      length -= SECTOR_BYTES;
+    // Most of a preallocated file is zeros: skip them a block at a time.
+    byte[] zeros = new byte[SKIP_BYTES];
+    while (length >= SKIP_BYTES
+        && Arrays.equals(bytes.array(), length - SKIP_BYTES, length, zeros, 0, SKIP_BYTES)) {
+      length -= SKIP_BYTES;
     }
     while (length > 0 && bytes.get(length - 1) == 0) {
       length--;
     }
-    return Arrays.copyOf(bytes.array(), length);
+    return length;
   }
 
   /// Returns whether the tag of another record appears later in these bytes. If so, the invalid
   /// record at their start was not the last one written.
   boolean hasLaterRecord() {
-    for (int at = Long.BYTES; at + Long.BYTES <= bytes.limit(); at += Long.BYTES) {
+    int written = writtenLength();
+    for (int at = Long.BYTES; at < written && at + Long.BYTES <= bytes.limit(); at += Long.BYTES) {
       if (bytes.getLong(at) == tag + at) {
         return true;
       }
