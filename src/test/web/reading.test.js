@@ -3,7 +3,7 @@
 /** @import { Event, Following, View } from '../../main/resources/holdfast/web/core/following.js' */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { scrollTarget, shownSeqs, transition } from '../../main/resources/holdfast/web/core/following.js';
+import { scrollTarget, shownSeqs, shownSoFar, transition } from '../../main/resources/holdfast/web/core/following.js';
 import { canMarkRead } from '../../main/resources/holdfast/web/core/read-position.js';
 import { unreadOf } from '../../main/resources/holdfast/web/core/unread.js';
 import { randomFrom } from './fakes/random.js';
@@ -23,6 +23,8 @@ class List {
   following = { mode: 'following', passedSeq: 0 };
   /** @type {any} The open conversation, as last rendered. */
   open = null;
+  /** @type {number[]} */
+  shown = [];
   top = 0;
   height = 300;
   #frames = 0;
@@ -68,7 +70,7 @@ class List {
     const { client, open: before, view: old } = this;
     const { open } = client.state;
     this.open = open?.status === 'ready' ? open : null;
-    if (!this.open) return;
+    if (!this.open) return void (this.shown = []);
     const anchor = old.rows.find(row => row.top >= old.top);
     const moved = this.view.rows.find(row => row.seq === anchor?.seq);
     if (anchor && moved) this.top = old.top + moved.top - anchor.top;
@@ -82,7 +84,14 @@ class List {
       if (isJump && open.jump.hasSkipped) this.skipTo(this.view.rows.at(-1)?.seq ?? 0);
       this.update(...(isJump ? [{ type: 'jumped', ...open.jump }, arrived] : [arrived]));
     }
+    if (client.attention.isPresent) this.#paint();
     if (++this.#frames % FRAMES_PER_LOOK === 0) this.#look();
+  }
+
+  #paint() {
+    const { view } = this;
+    view.rows.filter(row => row.bottom > view.top && row.top < view.top + view.height).forEach(row => this.seen.add(row.seq));
+    this.shown = shownSoFar(this.shown, view);
   }
 
   #look() {
@@ -90,8 +99,7 @@ class List {
     if (view.top < 2 * view.height && this.open.hasOlder) client.loadOlder().catch(() => {});
     else if (view.end - view.top < 2 * view.height) client.loadNewer().catch(() => {});
     if (client.isWatched) {
-      view.rows.filter(row => row.bottom > view.top && row.top < view.top + view.height).forEach(row => this.seen.add(row.seq));
-      client.markShown(shownSeqs(view), { hasSkipped: this.following.hasSkipped });
+      this.shown = client.markShown(shownSeqs(view), { hasSkipped: this.following.hasSkipped, soFar: this.shown });
       this.update({ type: 'looked', canMark: canMarkRead(client.state) });
     }
     client.setReadingBack(this.following.mode === 'reading');
@@ -228,6 +236,41 @@ for (const count of [40, 300]) {
     assert.deepEqual([stored(), shownSeqs(list().view).at(-1)], [lowest, lowest]);
   });
 }
+
+for (const situation of ['a connection', 'a replay']) {
+  test(`messages that are scrolled away before they are marked become read, during ${situation}`, async () => {
+    const { cluster, rough, pass, post, stored, list } = await scene(1);
+    post(90);
+    await pass(SETTLE_MS);
+    if (situation === 'a replay') {
+      cluster.holdsEvents = true;
+      rough.failover();
+      while (!list().client.state.isReplaying) await pass(FRAME_MS);
+    }
+    for (let i = 0; i < 6; i++) {
+      list().scroll(0.9 * list().height);
+      await pass(FRAME_MS);
+    }
+    cluster.holdsEvents = false;
+    cluster.push();
+    await pass(SETTLE_MS);
+    assert.equal(stored(), shownSeqs(list().view).at(-1));
+  });
+}
+
+test('messages that a jump has passed stop the position until they are shown', async () => {
+  const { pass, post, stored, list } = await scene(1);
+  post(90);
+  await pass(SETTLE_MS);
+  const before = stored();
+  list().scroll(2 * list().height);
+  await pass(SETTLE_MS);
+  const lowest = shownSeqs(list().view).at(-1);
+  assert.equal(stored(), before);
+  list().scroll(-list().height);
+  await pass(SETTLE_MS);
+  assert.equal(stored(), lowest);
+});
 
 test('reading on while a message is in flight is not undone by its unread mark', async () => {
   const { cluster, rough, pass, post, stored, list } = await scene(1);

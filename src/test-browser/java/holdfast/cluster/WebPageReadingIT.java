@@ -17,6 +17,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,7 +29,8 @@ import tools.jackson.databind.JsonNode;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class WebPageReadingIT {
   /// Records the messages on the screen in every frame, across reloads. While `isCut` is set, the
-  /// web client's frames are dropped.
+  /// web client's frames are dropped. While `holdsReplay` is set, a replay ends only with
+  /// `endReplay`.
   private static final String OBSERVER =
       """
       window.shown = new Set(JSON.parse(sessionStorage.shown ?? '[]'));
@@ -44,6 +46,15 @@ final class WebPageReadingIT {
       requestAnimationFrame(observe);
       const send = WebSocket.prototype.send;
       WebSocket.prototype.send = function (frame) { if (!window.isCut) send.call(this, frame); };
+      const { set } = Object.getOwnPropertyDescriptor(WebSocket.prototype, 'onmessage');
+      Object.defineProperty(WebSocket.prototype, 'onmessage', {
+        set(receive) {
+          set.call(this, receive && (event => {
+            if (window.holdsReplay && event.data.includes('"CAUGHT_UP"')) window.endReplay = () => receive(event);
+            else receive(event);
+          }));
+        },
+      });
       """;
 
   /// Scrolls down by a part of the screen, and waits until the web client has drawn that.
@@ -53,6 +64,18 @@ final class WebPageReadingIT {
         log.scrollTop += log.clientHeight / 3;
         requestAnimationFrame(() => setTimeout(done, 200));
       })\
+      """;
+
+  /// Scrolls down by two screens, in steps of half a screen that are each drawn only briefly.
+  private static final String SKIM =
+      """
+      async log => {
+        const drawn = () => new Promise(done => requestAnimationFrame(() => setTimeout(done)));
+        for (let step = 0; step < 4; step++) {
+          await drawn();
+          log.scrollTop += log.clientHeight / 2;
+        }
+      }\
       """;
 
   /// Returns the highest seq among the rows that end above a share of the list's height.
@@ -150,6 +173,35 @@ final class WebPageReadingIT {
     user.close();
   }
 
+  @Test
+  void rowsThatAreScrolledAwayBeforeTheyAreMarkedBecomeRead() throws Exception {
+    open(3, 1100, 500);
+    page.evaluate("() => { window.isCut = true; pageLoader.socket.close(); }");
+    for (int i = 0; i < BACKLOG; i++) {
+      bobWrites("missed " + i);
+    }
+    page.reload();
+    ServerProcesses.await("the first screen is read", () -> position() > 1);
+
+    chat.log().evaluate(SKIM);
+    awaitReadUpToTheScreen();
+
+    page.evaluate("() => { window.holdsReplay = true; pageLoader.socket.close(); }");
+    page.waitForFunction("() => 'endReplay' in window");
+    chat.log().evaluate(SKIM);
+    page.evaluate("() => { window.holdsReplay = false; endReplay(); }");
+    awaitReadUpToTheScreen();
+    assertEquals(List.of(), browsers.problems());
+    browsers.reset();
+    user.close();
+  }
+
+  private void awaitReadUpToTheScreen() throws Exception {
+    int seq = lowestRowAbove(0.5);
+    ServerProcesses.await("message " + seq + " is read", () -> position() >= seq);
+    assertOnlyShownIsRead("skimming");
+  }
+
   private void run(Step step, boolean readsOn) throws Exception {
     switch (step) {
       case MESSAGE -> bobWrites("news");
@@ -178,13 +230,12 @@ final class WebPageReadingIT {
     }
   }
 
-  /// Scrolls until `ROWS_PER_STEP` rows after `start` are on the screen. Each scroll waits until
-  /// the rows that it removes are read, because the position never passes a row that was missed.
+  /// Scrolls until `ROWS_PER_STEP` rows after `start` are on the screen.
   private void readOn(int start) throws InterruptedException {
     ServerProcesses.await(
         "further rows are shown",
         () -> {
-          if (position() >= lowestRowAbove(1.0 / 3) && lowestRowAbove(1) < start + ROWS_PER_STEP) {
+          if (lowestRowAbove(1) < start + ROWS_PER_STEP) {
             chat.log().evaluate(READ_ON);
           }
           return lowestRowAbove(1) >= start + ROWS_PER_STEP;
@@ -244,7 +295,7 @@ final class WebPageReadingIT {
     return mark.isMissingNode() ? readSeq : Math.min(readSeq, mark.asInt() - 1);
   }
 
-  private void assertOnlyShownIsRead(Step step) throws IOException {
+  private void assertOnlyShownIsRead(Object step) throws IOException {
     int position = position();
     List<?> shown = (List<?>) page.evaluate("() => [...shown]");
     assertEquals(

@@ -23,7 +23,7 @@ import { Sync } from './sync.js';
 import { Thread } from './thread.js';
 import { MainView } from './main-view.js';
 import { Timers } from './timers.js';
-import { firstUnreadSeq, unreadMentions } from './unread.js';
+import { firstUnreadSeq, unreadMentions, unreadOf } from './unread.js';
 import { UNSENT_PREFIX, UnsentRecords } from './unsent-records.js';
 import { isTemporary, Writes } from './writes.js';
 
@@ -616,13 +616,16 @@ class Client {
   }
 
   // Records that the user has seen these messages (ascending seqs) of the open conversation or its thread. With
-  // `hasSkipped`, the user has gone past the ones above.
-  markShown(seqs, { inThread = false, hasSkipped = false } = {}) {
+  // `hasSkipped`, the user has gone past the ones above. `soFar` adds those of earlier screens. Returns the ones that
+  // the read position has not passed yet.
+  markShown(seqs, { inThread = false, hasSkipped = false, soFar = seqs } = {}) {
     const { open } = this.state;
-    if (!open) return;
-    this.#mentions.onShown(open.name, seqs);
+    if (!open) return [];
+    this.#mentions.onShown(open.name, soFar);
     if (inThread) this.#thread.onShown(seqs);
-    if (canMarkRead(this.state)) this.markRead(positionAfter(this.state, seqs, hasSkipped && !inThread));
+    if (canMarkRead(this.state)) this.markRead(positionAfter(this.state, soFar, hasSkipped && !inThread));
+    const { position } = unreadOf(this.state, open.name);
+    return soFar.filter(seq => seq > position);
   }
 
   // Marks everything in the mentions list as read.

@@ -10,7 +10,7 @@
  * @typedef {object} Following
  * @property {'following' | 'held' | 'reading'} mode
  * @property {number} passedSeq The list may scroll past the messages up to this seq by itself.
- * @property {boolean} [hasSkipped] Whether the user has gone to the end since the last `looked` event.
+ * @property {boolean} [hasSkipped] Whether the user has gone to the end since messages were last marked.
  *
  * @typedef {object} View The geometry of a list, in px from the start of its content.
  * @property {{ seq: number, top: number, bottom: number, isOwn: boolean }[]} rows The confirmed messages.
@@ -63,9 +63,9 @@ export function transition(state, event, view) {
     }
     case 'looked': {
       const shown = shownSeqs(view).at(-1) ?? 0;
-      // Messages that cannot be marked yet stay on screen. Above it, they would remain unread although they were seen.
+      // Messages that cannot be marked yet stay on screen, because they may be outdated.
       const seen = event.canMark ? shown : 0;
-      if (state.mode === 'following') return to('following', seen);
+      if (state.mode === 'following') return to('following', seen, !event.canMark && state.hasSkipped);
       if (isAtEnd(view)) return to('following', Math.max(seen, state.mode === 'held' ? 0 : above));
       const hasSeenAll =
         state.mode === 'held' && !view.hasNewer && unseenRows(state, view).every(row => row.seq <= shown);
@@ -91,6 +91,17 @@ export const keepsUp = ({ mode }, view) =>
 /** Returns the messages whose bottom edge is on the screen. @param {View} view */
 export const shownSeqs = ({ rows, top, height, covered }) =>
   rows.filter(({ bottom }) => bottom > top && bottom <= top + height - covered + 1).map(row => row.seq);
+
+/**
+ * Returns the messages that are `earlier` or on the screen, in ascending order. A list keeps them until the read
+ * position has passed them, because the user may scroll on before they can be marked.
+ *
+ * @type {(earlier: number[], view: View) => number[]}
+ */
+export function shownSoFar(earlier, view) {
+  const shown = new Set([...earlier, ...shownSeqs(view)]);
+  return view.rows.map(row => row.seq).filter(seq => shown.has(seq));
+}
 
 /** @param {View} view */
 const isAtEnd = view => !view.hasNewer && view.end - view.top < MARGIN;

@@ -3,7 +3,7 @@
 
 /** @import { Following, View } from '../core/following.js' */
 /** @import { Open } from '../core/model.js' */
-import { keepsUp, scrollTarget, shownSeqs, transition } from '../core/following.js';
+import { keepsUp, scrollTarget, shownSeqs, shownSoFar, transition } from '../core/following.js';
 import { isInMainView, withoutIgnored } from '../core/messages.js';
 import { canMarkRead } from '../core/read-position.js';
 import { unreadOf } from '../core/unread.js';
@@ -34,6 +34,10 @@ export class Log extends Component {
   isPartial = document.visibilityState === 'visible';
   /** @type {Following} */
   following = { mode: 'following', passedSeq: 0 };
+  /** @type {number[]} The messages that the user has had on the screen, and the read position has not passed. */
+  shown = [];
+  /** @type {View | null} The last frame that was painted with unread messages. */
+  painted = null;
   // The messages whose text is in the live region for screen readers.
   announced = [];
 
@@ -60,13 +64,19 @@ export class Log extends Component {
       if (WATCHED.some(name => client.state[name] !== known[name])) this.scheduleCheck();
       known = client.state;
     };
-    this.subscriptions = [client.attention.subscribe(this.scheduleCheck), client.subscribe(onChange)];
+    // A user who returns by scrolling has seen the screen that was waiting.
+    const onAttention = () => {
+      this.keepShown();
+      this.scheduleCheck();
+    };
+    this.subscriptions = [client.attention.subscribe(onAttention), client.subscribe(onChange)];
     this.scheduleCheck();
   }
 
   componentWillUnmount() {
     this.observer.disconnect();
     clearTimeout(this.timer);
+    cancelAnimationFrame(this.frame);
     this.subscriptions.forEach(unsubscribe => unsubscribe());
   }
 
@@ -122,6 +132,21 @@ export class Log extends Component {
     this.box.parentElement.classList.toggle('at-end', keepsUp(this.following, view));
     this.remember(view);
     this.scheduleCheck();
+    this.painted = null;
+    if (view.rows.at(-1)?.seq > unreadOf(client.state, this.props.open.name).position)
+      this.frame ??= requestAnimationFrame(this.onFrame);
+  }
+
+  /** Measures again, because the list can move several times before it is painted. */
+  onFrame = () => {
+    this.frame = null;
+    this.painted = this.measure();
+    this.keepShown();
+  };
+
+  /** Unlike marking, this does not wait for a delay, or for the end of a replay. */
+  keepShown() {
+    if (this.painted && this.isInSight) this.shown = shownSoFar(this.shown, this.painted);
   }
 
   /** @returns {View} */
@@ -143,9 +168,13 @@ export class Log extends Component {
     return { rows, top, end: scrollHeight - height, height, covered, editTop, hasNewer };
   }
 
+  get isInSight() {
+    const { open, address } = this.props;
+    return open.status === 'ready' && client.attention.isPresent && !hidesConversation(address.panel);
+  }
+
   get isWatched() {
-    const { open, address, isReplaying } = this.props;
-    return open.status === 'ready' && !isReplaying && client.isWatched && !hidesConversation(address.panel);
+    return this.isInSight && !this.props.isReplaying && client.isWatched;
   }
 
   /** Scrolls in such a way that `onScroll` does not take it for the user's movement. */
@@ -221,7 +250,8 @@ export class Log extends Component {
     this.onScroll(); // The event of the user's last movement may still be due.
     const view = this.measure();
     const before = this.following;
-    client.markShown(shownSeqs(view), { inThread: Boolean(this.props.root), hasSkipped: before.hasSkipped });
+    const options = { inThread: Boolean(this.props.root), hasSkipped: before.hasSkipped };
+    this.shown = client.markShown(shownSeqs(view), { ...options, soFar: shownSoFar(this.shown, view) });
     this.following = transition(before, { type: 'looked', canMark: canMarkRead(client.state) }, view);
     if (before.mode !== this.following.mode || before.passedSeq !== this.following.passedSeq) this.update();
   }
