@@ -89,6 +89,7 @@ final class WebPageUnsentIT {
       aSecondEditKeepsTheFirst();
       changesShowThatTheyWait();
       aMessageStaysInSightWhileCatchingUp();
+      aMessageFromWithinABacklogIsConfirmed();
       aThreadsDraftOutlivesItsRoom();
       assertEquals(List.of(), browsers.problems());
       servers.passed();
@@ -200,6 +201,18 @@ final class WebPageUnsentIT {
     screenshot("behind");
     page.evaluate("resume()");
     ann.seesConfirmed("one moment");
+  }
+
+  private void aMessageFromWithinABacklogIsConfirmed() {
+    Locator note = page.locator(".sent-note");
+    assertThat(note).isInViewport();
+    ann.say("almost there");
+    assertThat(note).containsText("2");
+    assertThat(ann.log().getByText("almost there")).not().isInViewport();
+    screenshot("sent");
+    note.getByText("Show").click();
+    assertThat(ann.log().getByText("one moment")).isInViewport();
+    assertThat(note).isHidden();
   }
 
   private void aThreadsDraftOutlivesItsRoom() throws IOException {

@@ -120,6 +120,8 @@ export function opened(name, visit) {
     members: null,
     /** @type {string[]} The invited users. Moderators and a group's members get them, together with `members`. */
     invited: [],
+    /** @type {number[]} The messages that the user has sent from this tab while earlier ones were unread. */
+    sentBehind: [],
     /** @type {string[]} */
     typing: [],
     /** @type {Message[]} */

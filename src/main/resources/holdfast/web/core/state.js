@@ -62,6 +62,15 @@ export function withReply(state, name, message, isUnwatched = false) {
   return { ...state, open: { ...state.open, thread: { ...next, firstUnread } } };
 }
 
+// Records that a server has confirmed the user's message, if it follows unread ones and so may be out of sight.
+/** @param {State} state @param {Message} message @returns {State} */
+export function withSentBehind(state, name, message) {
+  const { open } = state;
+  const first = firstUnreadSeq(state, name) ?? Infinity;
+  if (open?.name !== name || !isInMainView(name, message) || first > message.seq) return state;
+  return { ...state, open: { ...open, sentBehind: [...open.sentBehind, message.seq].slice(-MESSAGES_MAX) } };
+}
+
 /** @type {WeakMap<Conversation[], Map<string, Conversation>>} An index, because every row of the list looks up names. */
 const byName = new WeakMap();
 

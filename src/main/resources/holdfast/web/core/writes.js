@@ -2,7 +2,7 @@ import { ConfirmedEdits } from './edits.js';
 import { namesOf } from './files.js';
 import { fromUnsent, isInMainView, merge, withUnsent } from './messages.js';
 import { RequestError } from './requests.js';
-import { conversationOf, inMessages, withReply } from './state.js';
+import { conversationOf, inMessages, withReply, withSentBehind } from './state.js';
 import { seenUpTo } from './unread.js';
 import { editOf, isDraft, isMessage, isPending, unsentIn } from './unsent.js';
 
@@ -207,7 +207,7 @@ export class Writes {
     if (isShown && isInMainView(conversation, message) && !open.hasNewer) {
       this.#store.set(inMessages(this.#store.state, conversation, messages => merge(messages, [message])));
     }
-    this.#store.set(withReply(this.#store.state, conversation, message));
+    this.#store.set(withSentBehind(withReply(this.#store.state, conversation, message), conversation, message));
     // Errors are ignored, because the message has been sent anyway.
     this.#checkReach(conversation, message).catch(() => {});
   }

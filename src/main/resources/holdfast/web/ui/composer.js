@@ -20,7 +20,7 @@ import { Icon, IconButton } from './parts.js';
 import { whyClosed } from './posting.js';
 import { plain } from './text.js';
 import { insertText } from './typing.js';
-import { UnsentStrip } from './unsent.js';
+import { SentNote, UnsentStrip } from './unsent.js';
 import { focusMessageBox, MESSAGE_BOX, REPLY_BOX } from './viewport.js';
 
 const LENGTH_MAX = 8192; // Characters per message.
@@ -129,6 +129,7 @@ export function Composer({ writing, typing = [], openRoot, hasList = true }) {
     return hasList && (record.root === root || stage === 'failed' || isInMainView(name, fromUnsent(record)));
   };
   return html`
+    ${!root && html`<${SentNote} name=${name} />`}
     <${UnsentStrip} name=${name} isBehind=${isBehind} isElsewhere=${isElsewhere} resume=${closed ? undefined : actions.resume} />
     ${closed ? html`<p class="no-posting">${closed}</p>` : html`<${MessageBox} writing=${writing} typing=${typing} />`}`;
 }

@@ -3,12 +3,14 @@
 /** @import { Unsent } from '../core/unsent.js' */
 import { namesOf } from '../core/files.js';
 import { fromUnsent } from '../core/messages.js';
+import { firstUnreadSeq } from '../core/unread.js';
 import { hasContent, isDraft, isMessage, unsentIn } from '../core/unsent.js';
 import { html } from '/lib/preact.js';
 import { conversationAddress, threadAddress } from './address.js';
 import { client, useChat } from './client.js';
 import { singleClick } from './confirm.js';
 import { Failure } from './message.js';
+import { Icon } from './parts.js';
 
 /**
  * `isElsewhere` selects the records that a box or a list shows. While the user `isBehind` with reading, the end of the
@@ -24,6 +26,20 @@ export function UnsentStrip({ name, isElsewhere, isBehind, resume }) {
   if (records.length === 0) return null;
   return html`<div class="cards unsent ${resume ? 'compact' : ''}">
     ${records.toReversed().map(record => html`<${Card} key=${record.key} record=${record} isRepeated=${isElsewhere(record)} resume=${resume} />`)}</div>`;
+}
+
+/**
+ * Confirms the messages that the user has sent from within a backlog, until the user has read up to them.
+ *
+ * @param {{ name: string }} props
+ */
+export function SentNote({ name }) {
+  const sent = useChat(state => (state.open?.name === name ? state.open.sentBehind : null)) ?? [];
+  const ahead = useChat(state => sent.filter(seq => seq > (firstUnreadSeq(state, name) ?? Infinity)).length);
+  if (ahead === 0) return null;
+  return html`
+    <p class="sent-note" role="status"><${Icon} name="check" size=${14} />${ahead === 1 ? 'Your message was sent.' : `Your ${ahead} messages were sent.`}
+      <a href=${conversationAddress(name, sent.at(-ahead))}>Show</a></p>`;
 }
 
 /** @param {{ record: Unsent, isRepeated: boolean, resume?: (record: Unsent) => void }} props */
