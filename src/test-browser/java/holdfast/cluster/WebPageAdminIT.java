@@ -164,6 +164,10 @@ final class WebPageAdminIT {
     anna.textbox("One-time password").waitFor();
     link(anna, "Announcement").tap();
     anna.textbox("Text for everybody").fill("Cake at three");
+    link(anna, "Activity").tap();
+    assertThat(anna.textbox("Text for everybody")).hasCount(0);
+    link(anna, "Announcement").tap();
+    assertThat(anna.textbox("Text for everybody")).hasValue("Cake at three");
     anna.button("Announce").tap();
     colleague.page().getByText("Cake at three").waitFor();
     link(anna, "Activity").tap();

@@ -91,6 +91,7 @@ final class WebPageUnsentIT {
       aMessageStaysInSightWhileCatchingUp();
       aMessageFromWithinABacklogIsConfirmed();
       aThreadsDraftOutlivesItsRoom();
+      unsavedSettingsOutliveTheirPanel();
       assertEquals(List.of(), browsers.problems());
       servers.passed();
     }
@@ -213,6 +214,35 @@ final class WebPageUnsentIT {
     note.getByText("Show").click();
     assertThat(ann.log().getByText("one moment")).isInViewport();
     assertThat(note).isHidden();
+  }
+
+  private void unsavedSettingsOutliveTheirPanel() {
+    page.setViewportSize(1200, 900);
+    ann.enterRoom("#garden");
+    page.locator(".about-button").click();
+    ann.button("Change the topic").click();
+    ann.textbox("Topic").pressSequentially("seeds and soil");
+    ann.textbox("Title").fill("The garden");
+    ann.textbox("Room name").fill("yard");
+    assertThat(page.locator(".unsent")).hasCount(0);
+    ann.button("Close").click();
+    assertThat(page.getByLabel("Your topic").getByText("seeds and soil")).isInViewport();
+    screenshot("settings");
+
+    page.reload();
+    page.getByLabel("Your topic").getByText("Open").click();
+    assertThat(ann.textbox("Topic")).hasValue("seeds and soil");
+    assertThat(ann.textbox("Title")).hasValue("The garden");
+    assertThat(ann.textbox("Message")).hasValue("");
+    ann.button("Rename").click();
+    page.waitForURL("**/yard/about");
+    ann.button("Save").click();
+    assertThat(page.locator(".head")).containsText("seeds and soil");
+    assertThat(ann.textbox("Topic")).hasCount(0);
+    ann.button("Close").click();
+    assertThat(page.locator(".unsent .removed")).hasText(new String[] {"The garden"});
+    ann.button("Discard the title").click();
+    assertThat(page.locator(".unsent")).hasCount(0);
   }
 
   private void aThreadsDraftOutlivesItsRoom() throws IOException {

@@ -10,7 +10,7 @@ import { isDraft } from './unsent.js';
 export const UNSENT_PREFIX = 'unsent.';
 
 /** The types of the records that the UI shows. */
-const SHOWN = ['SEND', 'EDIT', 'DELETE', 'REACT'];
+const SHOWN = ['SEND', 'EDIT', 'DELETE', 'REACT', 'SETTING'];
 
 /** @type {(a: Unsent, b: Unsent) => number} */
 const byTime = (a, b) => a.time - b.time;

@@ -15,7 +15,7 @@
  * The request's payload, without the conversation.
  *
  * @typedef {{ text?: string, reply_to?: number, broadcast?: boolean, files?: FileInfo[], seq?: number,
- *     old_text?: string, emoji?: string, remove?: boolean }} Payload
+ *     old_text?: string, emoji?: string, remove?: boolean, setting?: string }} Payload
  */
 
 /**
@@ -26,7 +26,7 @@
  * @property {'draft' | 'preparing' | 'waiting' | 'transmitted' | 'failed'} stage Before `transmitted`, no socket has
  *     had the request.
  * @property {number} time Orders the records. It increases with every record, even if the clock is set back.
- * @property {string} type The request: SEND, EDIT, REACT, …
+ * @property {string} type The request: SEND, EDIT, REACT, … A SETTING is typed in a room's panel, and stays a draft.
  * @property {string} to The conversation, or ''.
  * @property {number | null} root The thread in which it was written.
  * @property {Payload} payload

@@ -15,6 +15,7 @@ import { RenameForm } from './rename.js';
 import { useUser } from './person.js';
 import { Retention } from './retention.js';
 import { TITLE_MAX } from './rooms.js';
+import { useSettingDraft } from './setting-drafts.js';
 import { lastSeenText } from './time.js';
 import { Webhooks } from './webhooks.js';
 
@@ -85,21 +86,28 @@ function DeleteOwnRoom({ open: { name } }) {
 }
 
 function Topic({ name, room }) {
-  const [text, setText] = useState(null);
-  const save = event => {
+  const [draft, setDraft] = useSettingDraft(name, 'topic');
+  const [isChosen, setChosen] = useState(false);
+  const text = draft ?? room?.topic ?? '';
+  const close = expected => {
+    setChosen(false);
+    setDraft(null, expected);
+  };
+  const save = async event => {
     event.preventDefault();
-    attempt(client.request('SET_TOPIC', { room: name, topic: text.trim() }, { write: true }).then(() => setText(null)));
+    if (await attempt(client.request('SET_TOPIC', { room: name, topic: text.trim() }, { write: true }))) close(draft);
   };
   const box = useRef();
-  useLayoutEffect(() => box.current?.focus(), [text === null]);
-  if (text !== null) {
+  // A draft opens without the focus: it may come from another tab, while the user writes a message.
+  useLayoutEffect(() => void (isChosen && box.current.focus()), [isChosen]);
+  if (isChosen || draft !== null) {
     return html`
       <form class="field" onSubmit=${save}>
         <label for="topic">Topic</label>
         <textarea id="topic" ref=${box} class="input" rows="3" maxlength=${TOPIC_MAX} dir="auto" value=${text}
-          onInput=${event => setText(event.target.value)} />
+          onInput=${event => setDraft(event.target.value)} />
         <div class="buttons"><button class="button primary">Save</button><button type="button" class="button quiet"
-          onClick=${() => setText(null)}>Cancel</button></div>
+          onClick=${() => close()}>Cancel</button></div>
       </form>`;
   }
   return html`
@@ -107,7 +115,7 @@ function Topic({ name, room }) {
       <h3>Topic</h3>
       <p class="topic" dir="auto">${room?.topic || html`<span class="hint">None yet.</span>`}</p>
       ${canModerate(room) && html`<button type="button" class="link-button"
-        onClick=${() => setText(room.topic ?? '')}>Change the topic</button>`}
+        onClick=${() => setChosen(true)}>Change the topic</button>`}
     </section>`;
 }
 
@@ -152,24 +160,24 @@ const setRoom = (room, options) => attempt(client.request('SET_ROOM', { room, ..
 
 function Name({ name }) {
   const rename = wanted => attempt(client.request('RENAME_ROOM', { room: name, name: `#${wanted}` }, { write: true }));
-  return html`<${RenameForm} label="Room name" name=${name.slice(1)} rename=${rename}
+  return html`<${RenameForm} label="Room name" name=${name.slice(1)} rename=${rename} draft=${useSettingDraft(name, 'name')}
     hint="Links and scripts that use ${name} keep working." />`;
 }
 
 function Title({ name }) {
   const saved = useChat(state => conversationOf(state, name)?.title ?? '');
   // Keeps the user's input even if the saved title loads or changes in the meantime.
-  const [draft, setDraft] = useState(undefined);
+  const [draft, setDraft] = useSettingDraft(name, 'title');
   const save = async event => {
     event.preventDefault();
-    if (draft !== undefined && (await setRoom(name, { title: draft })) !== false) setDraft(undefined);
+    if (draft !== null && (await setRoom(name, { title: draft }))) setDraft(null, draft);
   };
   return html`
     <section>
       <h3>Title</h3>
       <form class="with-button" onSubmit=${save}>
         <input class="input" aria-label="Title" placeholder=${name} dir="auto" maxlength=${TITLE_MAX}
-          autocomplete="off" value=${draft ?? saved} onInput=${event => setDraft(event.target.value)} />
+          autocomplete="off" value=${draft ?? saved} onInput=${({ target }) => setDraft(target.value === saved ? null : target.value)} />
         <button class="button">Set title</button>
       </form>
     </section>`;

@@ -64,7 +64,7 @@ export function useWriting(messages, name, root = null) {
       compose,
       draft: () => unsentIn(client.state, to.current).find(one => one.key === key.current && isDraft(one)) ?? NO_DRAFT,
       resume: record => {
-        if (record.root !== root || !isDraft(record)) return;
+        if (record.root !== root || !isDraft(record) || record.type === 'SETTING') return;
         if (record.type === 'EDIT') return setEditing(record.payload.seq);
         key.current = record.key;
         compose({});
@@ -114,15 +114,17 @@ export function useWriting(messages, name, root = null) {
 /**
  * The message box, or the reason why the user cannot post in the room. `openRoot` is the thread that is open beside it.
  *
- * @param {{ writing: ReturnType<typeof useWriting>, typing?: string[], openRoot?: number, hasList?: boolean }} props
+ * @param {{ writing: ReturnType<typeof useWriting>, typing?: string[], openRoot?: number, hasList?: boolean,
+ *     hasSettings?: boolean }} props `hasSettings` is true while the room's panel is open.
  */
-export function Composer({ writing, typing = [], openRoot, hasList = true }) {
+export function Composer({ writing, typing = [], openRoot, hasList = true, hasSettings = false }) {
   const { name, root, messages, editing, actions } = writing;
   const isBehind = useChat(state => !root && name in state.unsent && firstUnreadSeq(state, name) !== null);
   const closed = useChat(state => whyClosed(state, name));
   const isElsewhere = record => {
     const { key, type, stage, payload } = record;
     if (root ? record.root !== root : record.root === openRoot) return true;
+    if (type === 'SETTING') return hasSettings;
     if (type === 'EDIT')
       return messages.some(one => one.seq === payload.seq) && (!isDraft(record) || editing === payload.seq);
     if (isDraft(record)) return !closed && key === actions.draft().key;

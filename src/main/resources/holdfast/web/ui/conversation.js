@@ -65,7 +65,8 @@ export function Conversation({ name, address }) {
         ${open && html`<${Log} key=${isReady} open=${open} address=${address} peerReadSeq=${peerReadSeq} ignored=${ignored}
           isReplaying=${isReplaying} editing=${writing.editing} actions=${writing.actions} />`}
         <div class="phone-only"><${ConnectionStatus} /></div>
-        <${Composer} writing=${writing} typing=${open?.typing} openRoot=${hasThread ? address.root : undefined} />`}
+        <${Composer} writing=${writing} typing=${open?.typing} openRoot=${hasThread ? address.root : undefined}
+          hasSettings=${panel === 'about'} />`}
     </main>
     ${isReady && panel === 'pins' && html`<${Pins} open=${open} />`}
     ${isReady && panel === 'about' && html`<${About} open=${open} />`}

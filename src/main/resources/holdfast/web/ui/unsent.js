@@ -45,9 +45,11 @@ export function SentNote({ name }) {
 /** @param {{ record: Unsent, isRepeated: boolean, resume?: (record: Unsent) => void }} props */
 function Card({ record, isRepeated, resume }) {
   const { key, type, to, root, stage, payload, attachments } = record;
-  const noun = type === 'EDIT' ? 'edit' : 'draft';
-  const state = isDraft(record) ? `Unsent ${noun}` : `Waiting to be ${type === 'EDIT' ? 'saved' : 'sent'}`;
-  const address = root ? threadAddress(to, root) : conversationAddress(to, payload.seq);
+  const noun = payload.setting ?? (type === 'EDIT' ? 'edit' : 'draft');
+  const state = isDraft(record)
+    ? `${payload.setting ? 'Unsaved' : 'Unsent'} ${noun}`
+    : `Waiting to be ${type === 'EDIT' ? 'saved' : 'sent'}`;
+  const address = root ? threadAddress(to, root) : conversationAddress(to, payload.setting ? 'about' : payload.seq);
   const text = [payload.text, namesOf(attachments)].filter(Boolean).join('\n');
   return html`
     <section class="card ${isRepeated ? 'repeated' : ''}" aria-label=${isMessage(record) ? 'Unsent messages' : `Your ${noun}`}>
