@@ -30,3 +30,13 @@ export function withMemberChange({ members, invited }, { change, username, role 
       return { members, invited };
   }
 }
+
+/** @type {(a: Protocol.MemberInfo, b: Protocol.MemberInfo) => boolean} */
+const isSameMember = (a, b) =>
+  a.username === b.username && a.role === b.role && a.online === b.online && a.guest === b.guest && a.kind === b.kind;
+
+/** @type {(known: Readers, loaded: Readers) => boolean} */
+export const isSameList = (known, { members, invited }) =>
+  known.members?.length === members.length &&
+  known.members.every((one, i) => isSameMember(one, members[i])) &&
+  known.invited.join() === invited.join();

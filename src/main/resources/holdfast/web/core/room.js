@@ -1,6 +1,6 @@
 /** @import { Store } from './store.js' */
 /** @import { Timers } from './timers.js' */
-import { withMemberChange } from './members.js';
+import { isSameList, withMemberChange } from './members.js';
 import { fromServer } from './messages.js';
 
 const MEMBERS_PAGE = 200;
@@ -123,7 +123,10 @@ export class Room {
   }
 
   #showMembers(name, { members, invited }) {
-    const room = this.#store.state.open?.room;
+    const { open } = this.#store.state;
+    const room = open?.room;
+    // Most polls find no change, and then nothing is rendered.
+    if (room?.memberCount === members.length && isSameList(open, { members, invited })) return;
     this.#show(name, { members, invited, room: room && { ...room, memberCount: members.length } });
   }
 

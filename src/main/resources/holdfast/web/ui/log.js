@@ -81,10 +81,7 @@ export class Log extends Component {
   }
 
   shouldComponentUpdate(next) {
-    return (
-      SHOWN.some(name => next.open[name] !== this.props.open[name]) ||
-      Object.keys(next).some(name => name !== 'open' && next[name] !== this.props[name])
-    );
+    return next.address !== this.props.address || hasOtherContent(next, this.props);
   }
 
   /**
@@ -306,12 +303,35 @@ export class Log extends Component {
           <div class="log-list" ref=${list => { this.list = list; }}>
             ${open.status === 'loading' ? html`<p key="loading" class="loading">Loading messages…</p>` : root ? root <= open.expired && !open.hasOlder && html`<p key="expired" class="beginning">${EXPIRED}</p>` : open.hasOlder ? html`<p key="older" class="log-older">${open.isLoading && 'Loading older messages…'}</p>` :
               html`<${Beginning} key="beginning" open=${open} />`}
-            ${rows(props, this.isPartial)}
+            <${Rows} ...${props} isPartial=${this.isPartial} />
           </div>
         </div>
         <${ToNewest} name=${root ? null : open.name} run=${() => (root ? client.showNewestReplies() : client.showNewest())} />
         <div class="visually-hidden" aria-live="polite" ref=${speaker => { this.speaker = speaker; }}></div>
       </div>`;
+  }
+}
+
+/** Returns whether two sets of props differ in what they show, apart from the address. */
+const hasOtherContent = (a, b) =>
+  SHOWN.some(name => a.open[name] !== b.open[name]) ||
+  Object.keys(a).some(name => name !== 'open' && name !== 'address' && a[name] !== b[name]);
+
+/**
+ * Skips the rows if only a panel has opened or closed.
+ *
+ * @extends {Component<any>}
+ */
+class Rows extends Component {
+  shouldComponentUpdate(next) {
+    return (
+      ['seq', 'place'].some(name => next.address[name] !== this.props.address[name]) ||
+      hasOtherContent(next, this.props)
+    );
+  }
+
+  render(props) {
+    return rows(props, props.isPartial);
   }
 }
 
