@@ -18,8 +18,8 @@ import { client, useChat } from './client.js';
  */
 export function useSettingDraft(room, setting) {
   const shown = useChat(state => unsentIn(state, room).findLast(one => one.payload.setting === setting));
-  const key = useRef(/** @type {string | undefined} */ (undefined));
-  key.current = shown?.key;
+  const key = useRef('');
+  key.current = shown?.key ?? '';
   // By its key, because the room may have been renamed during a request.
   const current = () =>
     Object.values(client.state.unsent)
