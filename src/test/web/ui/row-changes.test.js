@@ -31,6 +31,7 @@ test('a change in one conversation notifies only its row, until that unsubscribe
   assert.deepEqual(rowsAfter(state => ({ ...state, conversations: state.conversations.toReversed() })), []);
   assert.deepEqual(rowsAfter(state => ({ ...state, open: { name: '#b' } })), []);
   assert.deepEqual(rowsAfter(state => ({ ...state, unsent: { '#b': [{}] } })), ['#b']);
+  assert.deepEqual(rowsAfter(state => ({ ...state, presence: { b: true, c: true } })), ['@c']);
   stops[1]();
   assert.deepEqual(rowsAfter(changing('#b', { readSeq: 2 })), []);
 });
@@ -43,6 +44,6 @@ test('a new title or a removed conversation notifies all rows, because titles ma
 
 test('a change of what all rows read notifies all rows', () => {
   const { rowsAfter } = list();
-  for (const field of ['invitedTo', 'mentions', 'preferences', 'presence', 'profiles', 'titles'])
+  for (const field of ['invitedTo', 'mentions', 'preferences', 'profiles', 'titles'])
     assert.deepEqual(rowsAfter(state => ({ ...state, [field]: structuredClone(state[field]) })), NAMES, field);
 });
