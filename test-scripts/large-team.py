@@ -6,7 +6,7 @@ The usual team has 200 members, who share one room with 10,000 messages. The mea
 
 Exits with 1 if a click, a key or an incoming message costs the large team more than 1.5 times as much,
 or more than 100 ms. So it does if adding everyone to a room takes over a second, or delays a SEND by
-over 100 ms. Needs chromium and a quiet machine, and takes about four minutes.
+over 100 ms. Needs chromium and a quiet machine, and takes about six minutes.
 """
 
 import argparse
@@ -260,6 +260,31 @@ class WebClient:
             self._open_switcher()
         return self._type("dialog input", "project ", str(n), has("#place-0", f"Project {n}"))
 
+    def become_administrator(self):
+        self.team.cluster.run("user", "admin", "ann")
+        self.reload(0)
+        self.tab.value("location.hash = '#/-/admin/announcement'")
+        self._await(has(".tabs"))
+
+    def _click_in_administration(self, selector, outcome):
+        self.tab.value(f"document.querySelector({json.dumps(selector)}).scrollIntoView()")
+        time.sleep(SETTLE_SECONDS)
+        return self._cost(lambda: self.tab.click(selector), outcome)
+
+    def _open_section(self, section, text):
+        self._click_in_administration('.tabs [href$="announcement"]', has("#announcement"))
+        return self._click_in_administration(f'.tabs [href$="{section}"]', has(".choose", text))
+
+    def open_accounts(self, _):
+        return self._open_section("people", "m00")
+
+    def more_accounts(self, n):
+        self.open_accounts(n)
+        return self._click_in_administration(".choose + button", has(".choose", "m0090"))
+
+    def open_all_rooms(self, _):
+        return self._open_section("rooms", "Project")
+
 
 def measure_web_client(table, teams):
     with closing(Chromium(teams[0].cluster.directory / "chromium")) as chromium:
@@ -282,6 +307,17 @@ def measure_web_client(table, teams):
             ("a key in the quick switcher", WebClient.switcher_key),
         ]:
             table.measure(name, clients, sample, has_target=True)
+        for client in clients:
+            client.become_administrator()
+        table.heading("administration, ms of CPU time")
+        for name, sample in [
+            ("a click that opens the accounts", WebClient.open_accounts),
+            ("a click that shows more accounts", WebClient.more_accounts),
+            ("a click that opens the rooms", WebClient.open_all_rooms),
+        ]:
+            table.measure(name, clients, sample, has_target=True)
+    for team in teams:
+        team.cluster.run("user", "admin", "ann", "--remove")
 
 
 class IrcClient:

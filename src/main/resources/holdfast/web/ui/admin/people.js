@@ -1,9 +1,10 @@
 // Administration: accounts, their passwords and their devices.
 
-import { html, useState } from '/lib/preact.js';
+import { html, useMemo, useState } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
 import { adminAddress, go } from '../address.js';
 import { client, errorMessage } from '../client.js';
+import { LongList } from '../long-list.js';
 import { usePages, useRequest, useSubmit } from '../panel.js';
 import { Avatar, Names } from '../parts.js';
 import { PersonForm } from '../people.js';
@@ -77,15 +78,19 @@ function Accounts() {
       <input type="search" class="input" aria-label="Find a person" placeholder="Find a person" maxlength="48" value=${text}
         onInput=${event => setText(event.target.value)} />
       <p class="hint">${items?.length === 0 ? 'Nobody has that name.' : 'Choose a person to reset their password or disable their account.'}</p>
-      <ul class="choose">
-        ${items?.map(account => html`
-          <li key=${account.username}><a class="choice" href=${adminAddress('people', account.username)}><${Summary}
-            account=${account} /></a></li>`)}
-      </ul>
+      <${LongList} kind="choose" rows=${(items ?? []).map(account => html`<${AccountRow} key=${account.username} account=${account} />`)} />
       ${end}
     </section>
     <${NewAccount} onCreated=${reload} />`;
 }
+
+// The same element is not rendered again, so a key or a further page costs nothing for the earlier rows.
+const AccountRow = ({ account }) =>
+  useMemo(
+    () =>
+      html`<li><a class="choice" href=${adminAddress('people', account.username)}><${Summary} account=${account} /></a></li>`,
+    [account],
+  );
 
 function NewAccount({ onCreated }) {
   const [created, setCreated] = useState(null);
