@@ -1,7 +1,7 @@
 // The quick switcher (Ctrl+K), which goes to a conversation or starts a search.
 
 import { unreadOf } from '../core/unread.js';
-import { html, useEffect, useState } from '/lib/preact.js';
+import { html, useEffect, useMemo, useState } from '/lib/preact.js';
 import { client, isRoom, realName, title, useChat } from './client.js';
 import { beginNavigation, conversationAddress, go, searchAddress } from './address.js';
 import { exists } from './exact.js';
@@ -24,18 +24,24 @@ function unreadLabel({ name }) {
   return isInvited ? 'Invitation' : count > 0 ? `${badge(count)} unread` : '';
 }
 
+/** Returns a function like `folded` that folds each text once. Every key compares all titles, in several renders. */
+function cachedFolding() {
+  const known = new Map();
+  return text => known.get(text) ?? known.set(text, folded(text)).get(text);
+}
+
 /**
  * Returns the conversations whose names contain the word: the exact name or title first, then prefix matches, then
  * unread ones, then in list order.
  */
-function matching(conversations, word) {
+function matching(conversations, word, fold) {
   const bare = word.replace(/^[@#]/, '');
-  const exactness = one => (one.name.slice(1) === bare ? 2 : Number(bare !== '' && folded(one.title) === bare));
+  const exactness = one => (one.name.slice(1) === bare ? 2 : Number(bare !== '' && fold(one.title) === bare));
   return conversations
     .filter(one =>
       /^[@#]/.test(word)
         ? one.name.startsWith(word) || (word.startsWith('#') && hasInTitle(one.title, bare))
-        : one.name.includes(bare) || folded(isRoom(one.name) ? one.title : realName(one.name.slice(1))).includes(bare),
+        : one.name.includes(bare) || fold(isRoom(one.name) ? one.title : realName(one.name.slice(1))).includes(bare),
     )
     .map(one => ({ one, ranks: [exactness(one), Number(one.name.startsWith(bare, 1)), Number(hasNews(one))] }))
     .sort(({ ranks: a }, { ranks: b }) => b[0] - a[0] || b[1] - a[1] || b[2] - a[2])
@@ -57,7 +63,8 @@ export function Switcher() {
   const [text, setText] = useState('');
   const [at, setAt] = useState(0);
   const word = folded(text).trim();
-  const matches = matching([...conversations, ...invitations(client.state)], word);
+  const fold = useMemo(cachedFolding, []);
+  const matches = matching([...conversations, ...invitations(client.state)], word, fold);
   const found = matches.slice(0, SHOWN_MAX);
   const [looked, setLooked] = useState({ word, name: null });
   useEffect(() => {
