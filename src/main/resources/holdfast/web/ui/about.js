@@ -89,7 +89,7 @@ function Topic({ name, room }) {
   const [draft, setDraft] = useSettingDraft(name, 'topic');
   const [isChosen, setChosen] = useState(false);
   const text = draft ?? room?.topic ?? '';
-  const close = expected => {
+  const close = (expected = undefined) => {
     setChosen(false);
     setDraft(null, expected);
   };
