@@ -387,7 +387,8 @@ public final class Server implements AutoCloseable {
     node.start();
     watchdog.start();
     if (store.hasState()) {
-      backups.start(node, store.snapshots(), services.files()::verifyAgain, config.directory(own.id()));
+      backups.start(
+          node, store.snapshots(), services.files()::verifyAgain, config.directory(own.id()));
       services.start();
       marker = Optional.of(WorkerThread.start("marker", inUse));
       trial = Optional.of(WorkerThread.start("trial", new TrialGuard(node)));

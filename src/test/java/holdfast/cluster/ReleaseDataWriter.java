@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.protocol.FakeProvider;
+import holdfast.protocol.FileClient;
 import holdfast.protocol.FreePorts;
 import holdfast.protocol.RawClient;
-import holdfast.protocol.FileClient;
 import holdfast.protocol.ReleaseClients;
 import holdfast.protocol.ReleaseData;
 import holdfast.protocol.ReleaseResponses;
@@ -127,12 +127,15 @@ public final class ReleaseDataWriter {
     try (RawClient first = clients.connect("first");
         RawClient operator = servers.operator(COMPLETE)) {
       first.ok("CREATE_ROOM", "{'room':'#fading'}");
-      long time = first.ok("SEND", "{'to':'#fading','text':'wilted tomatoes'}").path("time").asLong();
+      long time =
+          first.ok("SEND", "{'to':'#fading','text':'wilted tomatoes'}").path("time").asLong();
       first.ok("SEND", "{'to':'#fading','text':'early reply','reply_to':1}");
       first.ok("REACT", "{'conversation':'#fading','seq':1,'emoji':'👍'}");
       first.ok("PIN", "{'room':'#fading','seq':1}");
       String file = FileClient.upload(first, FileClient.image(200));
-      first.ok("SEND", "{'to':'#fading','text':'photo','files':[{'file':'%s','name':'a.png'}]}".formatted(file));
+      first.ok(
+          "SEND",
+          "{'to':'#fading','text':'photo','files':[{'file':'%s','name':'a.png'}]}".formatted(file));
       try (RawClient second = RawClient.connect(servers.clientPort(COMPLETE))) {
         second.ok("REGISTER", TestServers.credentials("second"));
         second.ok("LOGIN", TestServers.credentials("second"));
@@ -145,13 +148,16 @@ public final class ReleaseDataWriter {
         long reached = time + jump * JUMP.toMillis();
         await()
             .pollInterval(Duration.ofSeconds(1))
-            .until(() -> first.ask("SEND", "{'to':'@first','text':'tick'}").at("/payload/time").asLong(0) >= reached);
+            .until(() ->
+                first.ask("SEND", "{'to':'@first','text':'tick'}").at("/payload/time").asLong(0)
+                    >= reached);
       }
       first.ok("SEND", "{'to':'#fading','text':'late reply','reply_to':1}");
       if (ReleaseWrites.isAtLeast(release, "1.5")) {
         operator.ok("SET_RETENTION", "{'days':1}");
         await()
-            .until(() -> first.ok("HISTORY", "{'conversation':'#fading'}").path("messages").size() == 1);
+            .until(() ->
+                first.ok("HISTORY", "{'conversation':'#fading'}").path("messages").size() == 1);
         operator.ok("SET_RETENTION", "{'days':36500}");
       }
     }

@@ -247,7 +247,8 @@ final class BackupDirectory {
   }
 
   private boolean isCorrupt(Backup backup) {
-    return verified.containsKey(backup) && verified.get(backup).result() == BackupChecksum.Result.MISMATCH;
+    return verified.containsKey(backup)
+        && verified.get(backup).result() == BackupChecksum.Result.MISMATCH;
   }
 
   /// Compares the complete backups with their checksums, unless `prune` has done so today.

@@ -154,7 +154,8 @@ public final class ScheduledBackups {
   public void start(Node node, SnapshotStore snapshots, OwnCopies files, Path dataDirectory) {
     worker =
         directory.map(backups ->
-            WorkerThread.start("backup", new BackupTask(backups, node, snapshots, files, dataDirectory)));
+            WorkerThread.start(
+                "backup", new BackupTask(backups, node, snapshots, files, dataDirectory)));
   }
 
   /// Stops the backup thread, and waits until it no longer reads the store. The thread may still be
@@ -252,7 +253,12 @@ public final class ScheduledBackups {
     /// Whether the backups may have links to the server's files.
     private boolean mayShareFiles = true;
 
-    BackupTask(BackupDirectory backups, Node node, SnapshotStore snapshots, OwnCopies files, Path dataDirectory) {
+    BackupTask(
+        BackupDirectory backups,
+        Node node,
+        SnapshotStore snapshots,
+        OwnCopies files,
+        Path dataDirectory) {
       this.files = files;
       this.dataDirectory = dataDirectory;
       this.backups = backups;

@@ -43,7 +43,8 @@ public record BackupChecksum(Result result, String text) {
   public static BackupChecksum compare(Path backup) {
     Path file = fileOf(backup);
     if (!Files.exists(file)) {
-      return new BackupChecksum(Result.NO_CHECKSUM, "no checksum was compared: " + file + " does not exist");
+      return new BackupChecksum(
+          Result.NO_CHECKSUM, "no checksum was compared: " + file + " does not exist");
     }
     try {
       return recorded(backup).equalsIgnoreCase(hash(backup))
@@ -54,7 +55,8 @@ public record BackupChecksum(Result result, String text) {
                   .formatted(backup, file));
     } catch (IOException e) {
       return new BackupChecksum(
-          Result.UNREADABLE, "cannot compare %s with its checksum: %s".formatted(backup, FileOwner.describe(e)));
+          Result.UNREADABLE,
+          "cannot compare %s with its checksum: %s".formatted(backup, FileOwner.describe(e)));
     }
   }
 
