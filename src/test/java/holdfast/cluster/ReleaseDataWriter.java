@@ -43,7 +43,7 @@ public final class ReleaseDataWriter {
   /// Longer jumps of the clocks do not count towards the day for which requests are kept.
   private static final Duration JUMP = Duration.ofHours(11);
 
-  private static final int JUMPS = 3;
+  private static final int JUMPS = 16;
 
   private final ServerProcesses servers;
   private final FaultShim shim;
@@ -91,7 +91,7 @@ public final class ReleaseDataWriter {
             "{'username':'first','password':'%s','general':true}".formatted(TestServers.PASSWORD));
       }
       String cursor = ReleaseResponses.cursor(clients, "first");
-      passADay(clients);
+      passAWeek(clients);
       readers.add("first");
       if (ReleaseWrites.isAtLeast(release, "1.6")) {
         readers.addAll(List.of("outside1", "married1", "outside2", "married2"));
@@ -123,7 +123,7 @@ public final class ReleaseDataWriter {
 
   /// Advances the clocks to `ReleaseData.WRITTEN`. Meanwhile a thread's root and a file expire, and
   /// read marks are cleared, if the release can do that.
-  private void passADay(ReleaseClients clients) throws Exception {
+  private void passAWeek(ReleaseClients clients) throws Exception {
     try (RawClient first = clients.connect("first");
         RawClient operator = servers.operator(COMPLETE)) {
       first.ok("CREATE_ROOM", "{'room':'#fading'}");
@@ -154,7 +154,7 @@ public final class ReleaseDataWriter {
       }
       first.ok("SEND", "{'to':'#fading','text':'late reply','reply_to':1}");
       if (ReleaseWrites.isAtLeast(release, "1.5")) {
-        operator.ok("SET_RETENTION", "{'days':1}");
+        operator.ok("SET_RETENTION", "{'days':7}");
         await()
             .until(() ->
                 first.ok("HISTORY", "{'conversation':'#fading'}").path("messages").size() == 1);

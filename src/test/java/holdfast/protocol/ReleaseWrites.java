@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 /// Writes every kind of data that a release has. Add a line for each new kind.
 ///
 /// Push subscriptions are missing, because a released server accepts only real push services.
-/// `ReleaseDataWriter` adds what takes a day: expired messages and cleared read marks.
+/// `ReleaseDataWriter` adds what takes days: expired messages and cleared read marks.
 public final class ReleaseWrites {
   /// One request per line: the first release that has it, the sender, the type and the payload.
   /// `$r` is the round, which keeps the names of different rounds apart.

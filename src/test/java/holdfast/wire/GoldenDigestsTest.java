@@ -109,6 +109,8 @@ final class GoldenDigestsTest {
             case Command.Seen seen -> CommandCodec.stamp(CommandCodec.body(seen), seen.time());
             case Command.Sessions seen -> CommandCodec.stamp(CommandCodec.body(seen), seen.time());
             case Command.Purge purge -> CommandCodec.stamp(CommandCodec.body(purge), purge.time());
+            case Command.Expire step -> CommandCodec.stamp(CommandCodec.body(step), step.time());
+            case Command.Clear step -> CommandCodec.stamp(CommandCodec.body(step), step.time());
             case Command other -> CommandCodec.body(other);
           };
       assertEquals(GoldenLinesTest.withShortEscapes(entry.json()), new String(again, UTF_8));
