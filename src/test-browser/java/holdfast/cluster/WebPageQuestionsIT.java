@@ -136,6 +136,8 @@ final class WebPageQuestionsIT {
     var spot = ann.button("Make public").boundingBox();
     ann.button("Cancel").click();
     assertThat(box).isChecked();
+    // A container with layout containment would position and clip a fixed element.
+    box.evaluate("box => box.closest('.panel-inside').style.contain = 'size'");
     box.evaluate(
         "(box, [x, y]) => box.style.cssText = `position: fixed; z-index: 99; left: ${x}px; top: ${y}px`",
         List.of(spot.x, spot.y));
