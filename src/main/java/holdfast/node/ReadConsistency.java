@@ -37,7 +37,7 @@ public final class ReadConsistency {
   /// Whether a read index has been confirmed since the start.
   private volatile boolean hasCaughtUp;
 
-  /// Whether `awaitCatchUpAfterStart` has waited for a primary in vain.
+  /// Whether `awaitCatchUpAfterStart` has timed out without a primary.
   private volatile boolean hasFoundNoPrimary;
 
   ReadConsistency(ReplicaExecutor replicaExecutor, Reads reads, ClusterViews views) {

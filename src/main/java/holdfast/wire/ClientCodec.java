@@ -32,8 +32,7 @@ public final class ClientCodec {
 
   private ClientCodec() {}
 
-  /// Does in advance what a client's first request and the first of these responses would take a
-  /// few tenths of a second for.
+  /// Initializes Jackson's request writer and the readers of `responses` before their first use.
   public static void prepare(List<Class<? extends OkPayload>> responses) {
     byte[] _ = request(Optional.empty(), new ClientRequest.Status(RequestHeader.PLAIN));
     responses.forEach(Json::prepareReader);
