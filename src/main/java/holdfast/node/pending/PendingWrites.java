@@ -190,7 +190,7 @@ public final class PendingWrites {
         fail(
             session,
             write,
-            check.readIndex().isCompletedExceptionally() ? versionUnconfirmed() : rejection.get());
+            check.readIndex().isCompletedExceptionally() ? unconfirmed(write) : rejection.get());
       }
       if (!session.isEmpty()) {
         held.add(session);
@@ -207,7 +207,11 @@ public final class PendingWrites {
             || versionRejection.apply(write.body()).filter(why -> why.code().retry()).isEmpty());
   }
 
-  private static RequestRejectedException versionUnconfirmed() {
+  /// Returns the error for a write whose version check got no read index.
+  private RequestRejectedException unconfirmed(PendingWrite write) {
+    if (!channel.isOpen()) {
+      return noPrimary(write);
+    }
     return new RequestRejectedException(
         ErrorCode.BUSY,
         "write rejected: this server cannot confirm that all servers are upgraded; retry, or use another server");

@@ -241,6 +241,19 @@ class PendingWritesTest {
   }
 
   @Test
+  void versionCheckWithoutAPrimaryFailsWithNoPrimary() {
+    tooNew = ErrorCode.BUSY;
+    open = false;
+    submit("new", 0);
+    readIndexes
+        .getFirst()
+        .completeExceptionally(new RequestRejectedException(ErrorCode.BEHIND, "behind"));
+    nowNanos = PendingWrites.HOLD_NANOS;
+    pendingWrites.sendHeld();
+    assertEquals(List.of("new NO_PRIMARY"), failures);
+  }
+
+  @Test
   void writesOfAClosedConnectionGetAResult() {
     submit("sent", 0);
     open = false;
