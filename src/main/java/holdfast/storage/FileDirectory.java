@@ -253,6 +253,8 @@ public final class FileDirectory {
       } else {
         // A corrupt file stays linked, because a second copy of it would be no better.
         boolean _ = copy(this, file);
+        FileOwner.inherit(root.resolve(PARTIAL));
+        FileOwner.inherit(path(file));
       }
     }
     return linked;

@@ -1,26 +1,33 @@
 package holdfast.protocol;
 
 import static holdfast.protocol.ReleaseClients.NOBODY;
+import static holdfast.util.Facts.assertMentions;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.command.HoldfastCommand;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.util.RootSafe;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -131,6 +138,39 @@ final class ReleaseDataTest {
         () -> servers.operator(number));
   }
 
+  @Test
+  void restoreRepeatsNoErasureThatAnOlderBackupAlreadyHas() throws Exception {
+    ReleaseData data = ReleaseData.unpack("1.5.0", tempDir.resolve("old"));
+    String backup = data.backup().toString();
+    Path directory = Files.createDirectories(tempDir.resolve("new"));
+    Path config;
+    try (TestServers servers =
+        TestServers.startPrepared(directory, 1, file -> run(file, "restore", backup))) {
+      awaitMigrated(servers, 1, Instant.now().minus(Duration.ofDays(1)));
+      config = servers.config().file();
+    }
+    String printed = run(config, "restore", backup, "--yes");
+    assertFalse(printed.contains("erased again"), printed);
+  }
+
+  @Test
+  void restoreByRootLeavesEveryFileToTheOwnerOfTheData() throws Exception {
+    assumeTrue(RootSafe.isRoot(), "not root");
+    ReleaseData data = ReleaseData.unpack("1.5.0", tempDir.resolve("old"));
+    Path config = Files.writeString(tempDir.resolve("servers.properties"), "server.1=127.0.0.1:1:2\n");
+    Path directory = Files.createDirectory(tempDir.resolve("data"));
+    UserPrincipal owner =
+        directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
+    Files.setOwner(directory, owner);
+
+    assertMentions(run(config, "restore", data.backup().toString()), "6 files");
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.toList()) {
+        assertEquals(owner, Files.getOwner(file), file.toString());
+      }
+    }
+  }
+
   /// Waits for today's schema, and for the cluster time to pass `time`. A token that is issued
   /// earlier expires when the cluster time catches up.
   private static void awaitMigrated(TestServers servers, int number, Instant time) {
@@ -144,8 +184,8 @@ final class ReleaseDataTest {
         });
   }
 
-  /// Runs a command that must succeed.
-  private static void run(Path config, String... arguments) {
+  /// Runs a command that must succeed, and returns its output.
+  private static String run(Path config, String... arguments) {
     StringWriter printed = new StringWriter();
     CommandLine line = HoldfastCommand.commandLine();
     line.setOut(new PrintWriter(printed, true));
@@ -153,5 +193,6 @@ final class ReleaseDataTest {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.add("--config=" + config);
     assertEquals(0, line.execute(all.toArray(String[]::new)), printed::toString);
+    return printed.toString();
   }
 }

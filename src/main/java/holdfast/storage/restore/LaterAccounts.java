@@ -55,11 +55,10 @@ public record LaterAccounts(
   static LaterAccounts read(Sqlite sqlite) {
     NavigableMap<Long, Row> accounts = new TreeMap<>();
     String kind =
-        Schema.isAtLeast(sqlite, Schema.VERSION_1_6)
-            ? "kind, responsible, " + LAST_ERASURE
-            : "'ORDINARY', 0, 0";
+        Schema.isAtLeast(sqlite, Schema.VERSION_1_6) ? "kind, responsible" : "'ORDINARY', 0";
+    String erasure = Schema.isAtLeast(sqlite, Schema.VERSION_1_1) ? LAST_ERASURE : "0";
     sqlite
-        .prepare("SELECT id, username, created, " + kind + " FROM account")
+        .prepare("SELECT id, username, created, " + kind + ", " + erasure + " FROM account")
         .visit(row -> {
           accounts.put(
               row.getLong(1),
