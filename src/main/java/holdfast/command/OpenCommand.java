@@ -23,6 +23,8 @@ import holdfast.operate.Poll;
 import holdfast.operate.Systemd;
 import holdfast.operate.status.StartupMonitor;
 import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
+import holdfast.server.LeftoverDirectories;
 import holdfast.server.acme.AcmeState;
 import holdfast.storage.sqlite.LockHolder;
 import holdfast.util.RootSafe;
@@ -49,7 +51,7 @@ import picocli.CommandLine.Command;
       "",
       "Adds the missing settings to the config file, and starts or restarts the servers on this "
           + "machine. Then prints a URL and its QR code. The URL works as long as one of these servers is running.",
-      "If the cluster's accounts were made while only this machine could connect, and you have not chosen a "
+      "If the cluster had accounts before its web port was opened, and you have not chosen a "
           + "registration mode, others need an invitation. The URL then contains one.",
       "Run the command again to see the URL, and to renew its invitation.",
       "Exit status: 0 the URL responds, or a new cluster only lacks other machines; 1 it does not respond; otherwise as for up."
@@ -72,8 +74,55 @@ final class OpenCommand extends ConfiguredCommand {
     ServerConfig config = options.load();
     List<Member> here = LocalAddresses.localServers(config, List.of());
     boolean isMoving = LoopbackData.check(config, here.getFirst().id()).isPresent();
-    isChanged |= addSettings(missingWebAddress(config));
+    Map<String, String> webAddress = missingWebAddress(config);
+    if (!webAddress.isEmpty() && isFormedOnNetwork(config, here.getFirst())) {
+      int status = ClusterStatus.queryCluster(config).primary().isPresent() ? 0 : run("up");
+      if (status != 0) {
+        printLine("The web port stays closed. Once the cluster has a primary, run `open` again.");
+        return status;
+      }
+      requireInvitations(config);
+    }
+    isChanged |= addSettings(webAddress);
     return open(options.load(), here, isChanged, isMoving);
+  }
+
+  private static boolean isFormedOnNetwork(ServerConfig config, Member own) {
+    List<Membership> stored = LeftoverDirectories.memberships(config.directory(own.id()));
+    return !stored.isEmpty()
+        && !stored.getLast().members().stream().map(Member::host).allMatch(MemberReader::isLoopback);
+  }
+
+  /// Restricts sign-up if the cluster has accounts and no chosen mode. Its servers may be on a VPN,
+  /// whereas the web port listens on every interface. A trial needs no such step: see `TrialGuard`.
+  private void requireInvitations(ServerConfig config)
+      throws ConfigException, IOException, InterruptedException {
+    try (OperatorClient client = new OperatorClient(config, this::printError)) {
+      SignUp now = SignUp.read(client);
+      if (now.hasAccounts() && !now.status().signUpChosen() && now.mode() == Registration.OPEN) {
+        client.ask(
+            new UserAdmin.SetRegistration(
+                OperatorClient.idempotentHeader(), Registration.TEAM.text()),
+            OkPayload.Written.class);
+        printLine("This chat has accounts already, so signing up now needs an invitation.");
+      }
+    }
+  }
+
+  private record SignUp(boolean hasAccounts, OkPayload.Status status) {
+    /// Returns the state after all acknowledged writes. The server catches up before it lists
+    /// accounts, so its status is then current.
+    static SignUp read(OperatorClient client)
+        throws ConfigException, IOException, InterruptedException {
+      UserAdmin first = new UserAdmin.Accounts(RequestHeader.PLAIN, "*", Optional.empty(), 1);
+      return new SignUp(
+          !client.ask(first, OkPayload.Accounts.class).accounts().isEmpty(),
+          client.ask(new ClientRequest.Status(RequestHeader.PLAIN), OkPayload.Status.class));
+    }
+
+    Registration mode() {
+      return Registration.ofPreference(status.signUp());
+    }
   }
 
   /// Starts or restarts the servers if necessary, and prints the URL. Returns the exit status.
@@ -236,18 +285,13 @@ final class OpenCommand extends ConfiguredCommand {
     Registration mode;
     Optional<String> code = Optional.empty();
     try (OperatorClient client = new OperatorClient(config, this::printError)) {
-      // The server catches up before it lists accounts, so its status is then current.
-      client.ask(
-          new UserAdmin.Accounts(RequestHeader.PLAIN, "*", Optional.empty(), 1),
-          OkPayload.Accounts.class);
-      OkPayload.Status status =
-          client.ask(new ClientRequest.Status(RequestHeader.PLAIN), OkPayload.Status.class);
-      mode = Registration.ofPreference(status.signUp());
+      SignUp now = SignUp.read(client);
+      mode = now.mode();
       if (mode == Registration.TEAM || mode == Registration.INVITE) {
         code =
             Optional.of(
                 OpenInvitation.issue(
-                    client, LocalSecret.forCommand(config), status.clusterId().orElseThrow()));
+                    client, LocalSecret.forCommand(config), now.status().clusterId().orElseThrow()));
       }
     }
     String link = address + code.map(one -> "/#/join/" + one).orElse("");

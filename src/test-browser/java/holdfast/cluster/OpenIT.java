@@ -4,6 +4,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static holdfast.util.Facts.assertMentions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.microsoft.playwright.BrowserContext;
@@ -49,17 +50,16 @@ final class OpenIT {
     return printed;
   }
 
-  private String holdfast(String command) throws Exception {
+  private String holdfast(String... command) throws Exception {
     List<String> words = new ArrayList<>(List.of("ip", "netns", "exec", SERVERS));
     words.addAll(
         List.of(
             "env",
             "HOLDFAST_HOME=" + TestJvm.JAR.toAbsolutePath().getParent(),
             "JAVA_HOME=" + System.getProperty("java.home"),
-            "src/main/launcher/holdfast",
-            command,
-            "--config",
-            directory.resolve("servers.properties").toString()));
+            "src/main/launcher/holdfast"));
+    words.addAll(List.of(command));
+    words.addAll(List.of("--config", directory.resolve("servers.properties").toString()));
     return run(words.toArray(String[]::new));
   }
 
@@ -143,6 +143,19 @@ final class OpenIT {
       assertThat(lost.getByRole(AriaRole.LINK).last())
           .hasAttribute("href", "https://" + ADDRESS + ":8195/trusted");
     }
+  }
+
+  @Test
+  void chatThatWasOnAPrivateAddressAdmitsOnlyInvitedUsers() throws Exception {
+    Files.writeString(
+        directory.resolve("servers.properties"),
+        "server.1=%s:8091:8081\ncluster.secret=0123456789abcdef0123\n".formatted(ADDRESS));
+    holdfast("up");
+    holdfast("user", "add", "anna");
+    assertFalse(holdfast("status").contains("invitation"));
+    holdfast("down");
+
+    assertMentions(holdfast("open"), "/#/join/");
   }
 
   /// Adds a webhook, and runs its `curl` line on the phone.

@@ -135,7 +135,7 @@ public final class StatusTable {
   private static Optional<String> signUpNote(ServerConfig config, OkPayload.Status view) {
     if (!view.signUpChosen() && view.signUp().equals(Optional.of(Registration.TEAM.text()))) {
       return Optional.of(
-          "note: this chat began on a single machine, so signing up from elsewhere requires an invitation; `user invite` creates one, and `registration open` admits everyone");
+          "note: this chat began on a single machine, or was restored from an older release, so signing up from elsewhere requires an invitation; `user invite` creates one, and `registration open` admits everyone");
     }
     return view.signUp()
         .flatMap(Registration::of)

@@ -26,7 +26,7 @@ import java.util.UUID;
 /// accounts to other servers, and into backups. Thread-safe; blocks the calling thread.
 public final class TrialGuard implements Workers.Work {
   static final String NEEDS_INVITATION =
-      "this chat began on a single machine, so signing up from elsewhere requires an invitation;"
+      "signing up from another machine requires an invitation;"
           + " ask the operator for an invite code, which `user invite` creates";
 
   private static final long CLUSTER = 0;
