@@ -10,13 +10,16 @@ import java.util.concurrent.TimeUnit;
 /// command. Only control characters and the blank lines around a message are dropped.
 ///
 /// A text that arrives at once stays together. Input that does not end, as from `tail -f`, is
-/// returned after a pause, or after it has been held for a while. A thread of its own reads it.
+/// returned after a pause, or after it has been held for a while. Only the length limit splits a
+/// line or a code block. A thread of its own reads the input.
 final class VerbatimText implements AutoCloseable {
   /// The pause in the input after which whole lines are returned.
   static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /// Maximum time for which input is held, even an unfinished line.
+  /// Maximum time for which whole lines are held if the input does not pause.
   static final Duration HOLD_MAX = Duration.ofSeconds(5);
+
+  private static final String FENCE = "```";
 
   private final int charactersMax;
   private final long pauseNanos;
@@ -65,7 +68,7 @@ final class VerbatimText implements AutoCloseable {
       heldSinceNanos = lastReadNanos;
     }
     buffer.append(c);
-    if (buffer.length() == 1 || c == '\n' || isFull()) {
+    if (c == '\n' || isFull()) {
       notifyAll();
     }
   }
@@ -108,22 +111,36 @@ final class VerbatimText implements AutoCloseable {
   /// Waits until the start of the buffer is due, and returns its length, or 0 if nothing is left.
   private int awaitMessage() throws InterruptedException {
     while (!hasEnded && !isFull()) {
-      if (buffer.isEmpty()) {
+      int lines = wholeLines();
+      if (lines == 0) {
         wait();
         continue;
       }
       long now = System.nanoTime();
-      int lines = buffer.lastIndexOf("\n") + 1;
-      long left = holdNanos - (now - heldSinceNanos);
-      if (lines > 0) {
-        left = Math.min(left, pauseNanos - (now - lastReadNanos));
-      }
+      long left = Math.min(holdNanos - (now - heldSinceNanos), pauseNanos - (now - lastReadNanos));
       if (left <= 0) {
-        return buffer.length() > charactersMax ? cut() : lines > 0 ? lines : buffer.length();
+        return lines > charactersMax ? cut() : lines;
       }
       TimeUnit.NANOSECONDS.timedWait(this, left);
     }
     return buffer.length() > charactersMax ? cut() : buffer.length();
+  }
+
+  /// Returns the last line end outside a code block, or 0. A mention in the second half of a split
+  /// block would notify.
+  private int wholeLines() {
+    String text = buffer.toString();
+    int end = 0;
+    boolean isCode = false;
+    for (int at = 0; at < text.length(); at++) {
+      if (text.charAt(at) == '\n' && !isCode) {
+        end = at + 1;
+      } else if (text.startsWith(FENCE, at)) {
+        isCode = !isCode;
+        at += FENCE.length() - 1;
+      }
+    }
+    return end;
   }
 
   /// Returns the last line end within the limit, or else the last border between graphemes.

@@ -1,14 +1,22 @@
 package holdfast.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.PipedReader;
+import java.io.PipedWriter;
 import java.io.Reader;
 import java.io.StringReader;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 final class VerbatimTextTest {
@@ -65,7 +73,23 @@ final class VerbatimTextTest {
         var text = new VerbatimText(pipe, 100, NEVER, SOON)) {
       pipe.drained.await();
       assertEquals(Optional.of("one"), text.next());
-      assertEquals(Optional.of("tw"), text.next());
+    }
+  }
+
+  /// `grep` writes to a pipe in blocks, which end anywhere in a line.
+  @ParameterizedTest
+  @CsvSource({"payme,nt failed", "```|start|,@all|```"})
+  void pauseSplitsNoLineAndNoCodeBlock(String before, String after) throws Exception {
+    try (var input = new PipedWriter();
+        var text = new VerbatimText(new PipedReader(input), 100, SOON, SOON)) {
+      input.write(before.replace('|', '\n'));
+      input.flush();
+      var message = new FutureTask<>(text::next);
+      Thread.ofPlatform().daemon().start(message);
+      assertThrows(TimeoutException.class, () -> message.get(200, TimeUnit.MILLISECONDS));
+      input.write(after.replace('|', '\n') + "\n");
+      input.flush();
+      assertEquals(Optional.of((before + after).replace('|', '\n')), message.get());
     }
   }
 
