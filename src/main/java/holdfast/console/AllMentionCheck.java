@@ -23,21 +23,32 @@ record AllMentionCheck(
         && AllMentions.isIn(message.text());
   }
 
-  /// Looks up the room, in order with the other input lines.
+  /// Looks up the room, in order with the other input lines. Asks at once during an outage, because
+  /// a pending lookup keeps the user from editing or deleting queued messages.
   ///
   /// @param send runs if there is nothing to ask
-  /// @param putAside runs otherwise. Returns what to do after a yes, or empty if the message has
-  ///   been deleted meanwhile
-  void run(Unsent message, Runnable send, Supplier<Optional<Runnable>> putAside) {
+  /// @param putAside runs before the question. Returns what to do after a yes, or empty if the
+  ///   message has been deleted meanwhile
+  /// @param keep runs instead if the user has entered another line, and can no longer be asked
+  void run(Unsent message, Runnable send, Supplier<Optional<Runnable>> putAside, Runnable keep) {
     String room = message.conversation();
     InputLine line = questions.line();
     Consumer<String> ask =
-        whom ->
-            putAside
-                .get()
-                .ifPresent(confirmed ->
-                    questions.confirm(
-                        line, "This notifies %s in %s. Send it?".formatted(whom, room), confirmed));
+        whom -> {
+          if (requests.isClosed()) {
+            return;
+          }
+          if (line.isAbandoned() || ui.screen().hasUnreadInput()) {
+            keep.run();
+            return;
+          }
+          String question = "This notifies %s in %s. Send it?".formatted(whom, room);
+          putAside.get().ifPresent(confirmed -> questions.confirm(line, question, confirmed));
+        };
+    if (requests.isOutage()) {
+      ask.accept("everyone");
+      return;
+    }
     lookups.add(
         requests.send(
             new ClientRequest.Rooms(PLAIN, room, Optional.empty(), 1),

@@ -28,6 +28,10 @@ final class InputLine {
     isAbandoned = true;
   }
 
+  synchronized boolean isAbandoned() {
+    return isAbandoned;
+  }
+
   /// Stores the action, and the line that confirms it. Returns false if this line was abandoned.
   synchronized boolean awaitConfirmation(String expected, Runnable confirmed) {
     hasAsked = true;

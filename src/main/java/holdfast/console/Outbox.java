@@ -165,10 +165,19 @@ final class Outbox {
           send,
           () ->
               Optional.ofNullable(sending.remove(held.requestId()))
-                  .map(aside -> () -> post(aside.checked())));
+                  .map(aside -> () -> post(aside.checked())),
+          () -> Optional.ofNullable(sending.remove(held.requestId())).ifPresent(this::onUnasked));
     } else {
       send.run();
     }
+  }
+
+  /// Keeps a message whose `@all` the user has had no chance to confirm.
+  private void onUnasked(Unsent message) {
+    failed.add(message);
+    ui.error(
+        "Not sent to %s: %s\nIts @all needs your confirmation. /retry in that room asks for it."
+            .formatted(message.conversation(), ConsoleTexts.quoted(message.text())));
   }
 
   void drop(Unsent held) {

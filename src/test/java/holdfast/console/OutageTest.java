@@ -53,6 +53,57 @@ final class OutageTest {
 
   @Tag("slow")
   @Test
+  void mentionOfAllIsConfirmedAtOnceAndCanBeDeleted() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      try (RunningConsole console = new RunningConsole(server.address().port(), "alice")) {
+        console.type("/room #plans");
+        console.await("No messages");
+        server.hasPrimary(false);
+        console.type("one");
+        console.await("No primary");
+        console.type("@all lunch");
+        console.await("to confirm");
+        console.type("/yes", "/delete");
+        console.await("Deleted");
+        console.type("two");
+        server.hasPrimary(true);
+        Awaitility.await().until(world::texts, List.of("one", "two")::equals);
+      }
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void mentionOfAllIsKeptIfTheUserMovesOnBeforeTheQuestion() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      try (RunningConsole console = new RunningConsole(server.address().port(), "alice")) {
+        console.type("/room #plans");
+        console.await("No messages");
+        CompletableFuture<Void> hasMovedOn = new CompletableFuture<>();
+        server.script((peer, request) -> {
+          if (request instanceof ClientRequest.Rooms) {
+            hasMovedOn.thenRun(() -> peer.fail(request, ErrorCode.BAD_REQUEST));
+          }
+          return request instanceof ClientRequest.Rooms;
+        });
+        console.type("@all lunch", "/server");
+        console.await("Connected to");
+        hasMovedOn.complete(null);
+        console.await("/retry");
+        console.type("/retry");
+        console.await("to confirm");
+        console.type("/yes");
+        Awaitility.await().until(world::texts, List.of("@all lunch")::equals);
+      }
+    }
+  }
+
+  @Tag("slow")
+  @Test
   void registerSaysThatThereIsNoPrimary() throws Exception {
     try (FakeCluster world = new FakeCluster()) {
       FakeServer server = world.server("1");
