@@ -304,7 +304,15 @@ public final class HoldfastCommand implements Runnable {
     if (failure instanceof UnmatchedArgumentException unmatched
         && !unmatched.getUnmatched().isEmpty()) {
       problem = "unknown argument or command: " + unmatched.getUnmatched().getFirst();
-      suggestions = unmatched.getSuggestions();
+      boolean wantsOperation =
+          command.getParent() != null
+              && !command.getSubcommands().isEmpty()
+              && !unmatched.isUnknownOption();
+      if (wantsOperation) {
+        problem += "; expected one of: " + String.join(", ", command.getSubcommands().keySet());
+      } else {
+        suggestions = unmatched.getSuggestions();
+      }
     }
     PrintWriter err = command.getErr();
     err.println(

@@ -67,6 +67,12 @@ final class HoldfastCommandTest {
   }
 
   @Test
+  void unknownOperationIsUsageErrorThatListsTheOperations() {
+    assertEquals(2, run("user", "lsit", config));
+    assertTrue(err.toString().matches("(?s).*lsit.*\\blist\\b.*"), err::toString);
+  }
+
+  @Test
   void unknownCommandIsUsageErrorWithSuggestion() {
     assertEquals(2, run("statsu", config));
     assertTrue(
