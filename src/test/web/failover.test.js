@@ -291,6 +291,22 @@ test('after FORGOTTEN, a message that was not applied is resent', async () => {
   assert.deepEqual(textsInChat(cluster), ['meanwhile', 'new']);
 });
 
+test('a server that is stopping is not taken for a proxy', async () => {
+  const { clock, cluster, alice } = await twoPeople();
+  const reply = { status: 426, headers: new Map([['content-type', 'text/plain']]), text: async () => 'a proxy' };
+  cluster.fetch = async address => (address.endsWith('/ws') ? reply : { status: 503 });
+  let handshakes = 0;
+  cluster.connect = () => {
+    const socket = { readyState: 0, close: () => {} };
+    handshakes++;
+    clock.setTimeout(() => socket.onclose(), 2);
+    return socket;
+  };
+  cluster.server(1).kill();
+  await clock.until(() => handshakes > 12, 'several handshakes');
+  assert.ok(!alice.state.connection.rejection);
+});
+
 test('the client shows why a proxy rejects it', async () => {
   const { clock, cluster, alice } = await twoPeople();
   const { fetch } = cluster;

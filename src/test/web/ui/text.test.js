@@ -93,6 +93,7 @@ test('errors name fields and reasons in the words of a user', () => {
 test('a group is named after its other members', () => {
   const real = name => ({ bob: 'Robert Ray', al1: 'Al One', al2: 'Al Two' })[name] ?? '';
   assert.equal(groupLabel({ title: 'Ann, Robert, cat', members: ['bob', 'cat', 'dan'] }, real), 'Robert, cat, dan');
+  assert.equal(groupLabel({ title: 'Present for cat', members: ['cat', 'dan'] }, real), 'Present for cat: cat, dan');
   assert.equal(groupLabel({ title: '', members: ['al1', 'al2'] }, real), 'al1, al2');
   assert.equal(groupLabel({ title: 'Trip', members: [...'abcdef'] }, real), 'Trip: a, b, c, d, e and others');
 });

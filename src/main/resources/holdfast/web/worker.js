@@ -178,7 +178,8 @@ self.addEventListener('notificationclick', event => {
 async function show(address) {
   const pages = await self.clients.matchAll({ type: 'window' });
   const page = pages.find(each => new URL(each.url).pathname === '/');
-  if (!page) return self.clients.openWindow(address);
+  // The suffix says that the message is in the room that has this name now: see ui/message-links.js.
+  if (!page) return self.clients.openWindow(`${address}?in=now`);
   page.postMessage({ address });
   return page.focus();
 }

@@ -389,7 +389,7 @@ final class WebPageButtonsIT {
     RequestOptions body = RequestOptions.create().setData("backup done");
     assertEquals("ok", bob.page().request().post(address, body).text());
     assertThat(message(bob, "backup done")).containsText("cron[bot]");
-    click("Replace the webhook cron[bot]");
+    alice.button("Replace the webhook cron[bot]").dblclick();
     assertThat(alice.textbox("Address of the webhook")).not().hasValue(address);
     assertEquals(404, bob.page().request().post(address, body).status());
     String replaced = alice.textbox("Address of the webhook").inputValue();

@@ -63,8 +63,17 @@ final class WebPageRenameIT {
         bob.ok("SEND", "{'to':'#lobby','text':'unrelated'}");
       }
       page.reload();
-      page.getByText("That link is to an earlier room").waitFor();
+      page.getByText("to an earlier room").waitFor();
       assertThat(page).hasURL(Pattern.compile("#/lobby$"));
+
+      // The service worker opens a notification's message in this tab, or in a new window.
+      Pattern message = Pattern.compile("#/lobby/1\\?in=(?!now)\\w+$");
+      page.evaluate(
+          "navigator.serviceWorker.dispatchEvent(new MessageEvent('message', { data: { address: '/#/lobby/1' } }))");
+      assertThat(page).hasURL(message);
+      page.navigate("about:blank");
+      page.navigate(address.resolve("/#/lobby/1?in=now").toString());
+      assertThat(page).hasURL(message);
       assertEquals(List.of(), browsers.problems());
       servers.passed();
     }

@@ -82,6 +82,8 @@ export class Servers {
   // unknown.
   async rejectionReason(address) {
     if (address !== this.#env.origin) return null;
+    // A server that is stopping also rejects WebSockets, and its response to the POST would blame a proxy.
+    if ((await this.#probe(address, new AbortController().signal)) !== 200) return null;
     try {
       const response = await this.#env.fetch(address + '/ws', {
         method: 'POST',

@@ -9,6 +9,7 @@ import { useLayoutEffect, useState } from '/lib/preact.js';
 const PANELS = ['about', 'pins']; // Panels that can be shown beside a conversation.
 const PLACES_MAX = 100;
 const INSTANCE = /\?in=(\w+)$/; // Ends a link to a message in a room whose name another room had before.
+const CURRENT = 'now'; // The instance with which worker.js opens a notification in a new window.
 
 export const LAST_OPEN = 'last-open'; // Storage key: the conversation to open at startup.
 const SESSIONS = 'sessions'; // Storage key: the number of sessions that have ended in this tab.
@@ -147,7 +148,13 @@ export function rememberPlace({ entry }, place) {
 /** Returns the current address, with its history `entry`. After Back or Forward, `place` is where the user left it. */
 export function useAddress() {
   const current = (entry, place = null) => ({ ...parseAddress(location.hash), entry, place });
-  const [address, setAddress] = useState(() => current(recordOrigin(null)));
+  const [address, setAddress] = useState(() => {
+    if (instanceIn(location.hash) === CURRENT) {
+      ownAddress = withInstance(location.hash);
+      history.replaceState(history.state, '', ownAddress);
+    }
+    return current(recordOrigin(null));
+  });
   // A layout effect, or a change of address before the next frame would be missed.
   useLayoutEffect(() => {
     const read = event => {

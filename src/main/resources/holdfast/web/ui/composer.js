@@ -80,9 +80,10 @@ export function useWriting(messages, name, root = null) {
         queueMicrotask(() => focusMessageBox(`${box}-edit`));
       },
       editBox: `${box}-edit`,
-      keepEdit: payload => {
-        const changes = { type: 'EDIT', to: to.current, root, payload };
-        client.compose(editOf(client.state, to.current, payload.seq)?.key, changes);
+      keepEdit: (payload, isChanged) => {
+        const key = editOf(client.state, to.current, payload.seq)?.key;
+        if (isChanged) client.compose(key, { type: 'EDIT', to: to.current, root, payload });
+        else client.discard(key);
         client.flush();
         setEditing(payload.seq);
       },

@@ -3,7 +3,8 @@
 const NAMES_MAX = 5; // Servers list one more, which shows that there are others.
 
 /**
- * Returns the first names of a group's other members. A title that names none of them was chosen, so it comes first.
+ * Returns the first names of a group's other members. A chosen title comes first. A generated one is a list that
+ * names one of them.
  *
  * @param {{ title: string, members: string[] }} group
  * @param {(username: string) => string} realNameOf returns '' if there is none
@@ -15,6 +16,6 @@ export function groupLabel({ title, members }, realNameOf) {
   );
   const list = names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ' and others' : '');
   const words = new Set(title.toLowerCase().split(/[\s,]+/));
-  const isChosen = title && ![...members, ...firstNames].some(name => words.has(name.toLowerCase()));
-  return isChosen ? `${title}: ${list}` : list;
+  const isGenerated = title.includes(',') && [...members, ...firstNames].some(name => words.has(name.toLowerCase()));
+  return title && !isGenerated ? `${title}: ${list}` : list;
 }

@@ -48,7 +48,7 @@ async function check(name, address) {
   }
   const room = found?.rooms[0];
   if (!room?.instance || room.instance === instance || !isShown()) return true;
-  toast(`That link is to an earlier room named ${name}, which was deleted.`);
+  toast(`That link ${instance ? 'is' : 'may be'} to an earlier room named ${name}, which was deleted.`);
   go(conversationAddress(room.room), { replace: true });
   client.open(room.room);
   return false;

@@ -431,7 +431,8 @@ function EditBox({ conversation, message, actions: { editBox, endEdit, keepEdit 
   const draft = useChat(state => editOf(state, conversation, message.seq));
   const [begunFrom] = useState(message.text);
   const uncaptioned = namesOf(message.files);
-  const text = draft?.payload.text ?? (begunFrom === uncaptioned ? '' : (begunFrom ?? ''));
+  const untouched = begunFrom === uncaptioned ? '' : (begunFrom ?? '');
+  const text = draft?.payload.text ?? untouched;
   // After a conflict, the newer text is displayed below the box, and saving replaces it.
   const isConflict = draft?.error?.code === 'CONFLICT';
   const oldText = (isConflict ? message.text : (draft?.payload.old_text ?? begunFrom)) ?? undefined;
@@ -448,7 +449,7 @@ function EditBox({ conversation, message, actions: { editBox, endEdit, keepEdit 
     if (!wanted && message.text !== null) askToRemove(conversation, message, 'everyone', { isDefault: false });
   };
   const onInput = ({ target }) => {
-    keepEdit({ seq: message.seq, text: target.value, old_text: oldText });
+    keepEdit({ seq: message.seq, text: target.value, old_text: oldText }, target.value !== untouched);
     if (hasEmojiName(target.value)) loadEmoji();
   };
   const onKeyDown = event => {

@@ -8,7 +8,7 @@ import { concerns } from '../core/revisions.js';
 import { unreadOf } from '../core/unread.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, isRoom, realName, senderName, errorMessage, title, useChat } from './client.js';
-import { messageAddress, parseAddress } from './address.js';
+import { go, messageAddress, parseAddress } from './address.js';
 import { IconButton } from './parts.js';
 import { activeWorker } from './service-worker.js';
 import { plain } from './text.js';
@@ -330,7 +330,7 @@ async function show(name, heading, { text, edited }, address, sound) {
     shown.onclose = () => ofPage.get(name) === shown && ofPage.delete(name);
     shown.onclick = () => {
       window.focus();
-      location.hash = address;
+      go(address);
       shown.close();
     };
   } catch {
@@ -361,7 +361,7 @@ export function followMessages() {
   const stop = client.subscribe(onChange);
   const stopAlerts = client.onAlert((name, message) => enqueue(() => notify(name, message)));
   const stopRevisions = client.onRevision(revision => enqueue(() => revise(revision)));
-  const onWorker = ({ data }) => data.address && location.assign(data.address);
+  const onWorker = ({ data }) => data.address && go(data.address);
   navigator.serviceWorker?.addEventListener('message', onWorker);
   const stopAttention = client.attention.subscribe(publishViewed);
   return () => {

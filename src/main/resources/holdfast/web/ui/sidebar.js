@@ -205,10 +205,13 @@ function InvitationRow({ row, isCurrent }) {
 /** Leads to unsent text whose conversation has no row, for example because the room was deleted. */
 function UnsentRows({ current }) {
   useChat(state => withUnsentOnly(state).join());
+  // A draft to a person has no row only because the conversation has not begun.
+  const isOnlyDraft = name => !isRoom(name) && unsentIn(client.state, name).every(one => isDraft(one) && !one.error);
   return withUnsentOnly(client.state).map(
     name => html`
     <a key=${name} class="row shortcut unread ${name === current ? 'current' : ''}" href=${conversationAddress(name)}>
-      <span class="sign"><${Icon} name="send" size=${16} /></span><span>${title(name)}</span><span class="count urgent">Not sent</span>
+      <span class="sign"><${Icon} name="send" size=${16} /></span><span>${title(name)}</span>
+      ${isOnlyDraft(name) ? html`<span class="count">Draft</span>` : html`<span class="count urgent">Not sent</span>`}
     </a>`,
   );
 }

@@ -2,11 +2,12 @@
 
 import { html, useState } from '/lib/preact.js';
 import { client } from './client.js';
+import { singleClick } from './confirm.js';
 import { keepInView } from './in-view.js';
 import { isLocalOnly, linkOrigin } from './links.js';
 import { toast } from './layers.js';
 import { attempt } from './message.js';
-import { useRequest, useSubmit } from './panel.js';
+import { useOneAtATime, useRequest, useSubmit } from './panel.js';
 import { relativeTime } from './time.js';
 
 const SECRET_BYTES = 16;
@@ -45,7 +46,7 @@ export function Webhooks({ room }) {
     reload();
   };
   const create = useSubmit(form => attempt(add(String(new FormData(form).get('name')).trim())));
-  const replace = (webhook, sender) => attempt(add(sender.replace(/\[bot\]$/, ''), webhook));
+  const replace = useOneAtATime((webhook, sender) => attempt(add(sender.replace(/\[bot\]$/, ''), webhook)));
   const end = webhook =>
     attempt(
       client.request('END_WEBHOOK', { room, webhook }, { write: true }).then(() => {
@@ -69,8 +70,8 @@ export function Webhooks({ room }) {
             <li key=${id}>
               <span class="person">${sender}<small>${stopped ? `Stopped: ${by} was disabled or lost ownership` :
                 `By ${by}, ${used ? `last used ${relativeTime(used)}` : 'never used'}`}</small></span>
-              <button type="button" class="link-button" aria-label="Replace the webhook ${sender}" onClick=${() => replace(id, sender)}>Replace</button>
-              <button type="button" class="link-button" aria-label="End the webhook ${sender}" onClick=${() => end(id)}>End</button>
+              <button type="button" class="link-button" aria-label="Replace the webhook ${sender}" onClick=${singleClick(() => replace(id, sender))}>Replace</button>
+              <button type="button" class="link-button" aria-label="End the webhook ${sender}" onClick=${singleClick(() => end(id))}>End</button>
             </li>`)}
         </ul>`}
     </section>`;
