@@ -26,6 +26,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.server.LeftoverDirectories;
 import holdfast.server.acme.AcmeState;
+import holdfast.storage.restore.DirectorySummary;
 import holdfast.storage.sqlite.LockHolder;
 import holdfast.util.RootSafe;
 import io.nayuki.qrcodegen.QrCode;
@@ -51,7 +52,7 @@ import picocli.CommandLine.Command;
       "",
       "Adds the missing settings to the config file, and starts or restarts the servers on this "
           + "machine. Then prints a URL and its QR code. The URL works as long as one of these servers is running.",
-      "If the cluster had accounts before its web port was opened, and you have not chosen a "
+      "If this command opens the web port of a cluster that has accounts, and you have not chosen a "
           + "registration mode, others need an invitation. The URL then contains one.",
       "Run the command again to see the URL, and to renew its invitation.",
       "Exit status: 0 the URL responds, or a new cluster only lacks other machines; 1 it does not respond; otherwise as for up."
@@ -75,8 +76,10 @@ final class OpenCommand extends ConfiguredCommand {
     List<Member> here = LocalAddresses.localServers(config, List.of());
     boolean isMoving = LoopbackData.check(config, here.getFirst().id()).isPresent();
     Map<String, String> webAddress = missingWebAddress(config);
-    if (!webAddress.isEmpty() && isFormedOnNetwork(config, here.getFirst())) {
-      int status = ClusterStatus.queryCluster(config).primary().isPresent() ? 0 : run("up");
+    boolean wasDown = false;
+    if (!webAddress.isEmpty() && mayAdmitEveryone(config, here.getFirst())) {
+      wasDown = ClusterStatus.queryCluster(config).primary().isEmpty();
+      int status = wasDown ? run("up") : 0;
       if (status != 0) {
         printLine("The web port stays closed. Once the cluster has a primary, run `open` again.");
         return status;
@@ -84,13 +87,20 @@ final class OpenCommand extends ConfiguredCommand {
       requireInvitations(config);
     }
     isChanged |= addSettings(webAddress);
-    return open(options.load(), here, isChanged, isMoving);
+    return open(options.load(), here, isChanged, isMoving || wasDown);
   }
 
-  private static boolean isFormedOnNetwork(ServerConfig config, Member own) {
-    List<Membership> stored = LeftoverDirectories.memberships(config.directory(own.id()));
-    return !stored.isEmpty()
-        && !stored.getLast().members().stream().map(Member::host).allMatch(MemberReader::isLoopback);
+  /// Returns true if this machine's data is of a cluster on a network, and has no chosen mode.
+  private static boolean mayAdmitEveryone(ServerConfig config, Member own) {
+    Path directory = config.directory(own.id());
+    List<Membership> stored = LeftoverDirectories.memberships(directory);
+    if (stored.isEmpty()) {
+      return false;
+    }
+    boolean isLoopback =
+        stored.getLast().members().stream().map(Member::host).allMatch(MemberReader::isLoopback);
+    return (!isLoopback || config.web().isOpen())
+        && !DirectorySummary.hasRegistrationMode(directory);
   }
 
   /// Restricts sign-up if the cluster has accounts and no chosen mode. Its servers may be on a VPN,
@@ -291,7 +301,9 @@ final class OpenCommand extends ConfiguredCommand {
         code =
             Optional.of(
                 OpenInvitation.issue(
-                    client, LocalSecret.forCommand(config), now.status().clusterId().orElseThrow()));
+                    client,
+                    LocalSecret.forCommand(config),
+                    now.status().clusterId().orElseThrow()));
       }
     }
     String link = address + code.map(one -> "/#/join/" + one).orElse("");

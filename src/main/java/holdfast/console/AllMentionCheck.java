@@ -23,13 +23,12 @@ record AllMentionCheck(
         && AllMentions.isIn(message.text());
   }
 
-  /// Looks up the room, in order with the other input lines. Asks at once during an outage, because
-  /// a pending lookup keeps the user from editing or deleting queued messages.
+  /// Looks up the room, in order with the other input lines.
   ///
   /// @param send runs if there is nothing to ask
   /// @param putAside runs before the question. Returns what to do after a yes, or empty if the
   ///   message has been deleted meanwhile
-  /// @param keep runs instead if the user has entered another line, and can no longer be asked
+  /// @param keep runs instead if the user has entered another line, or this one has asked already
   void run(Unsent message, Runnable send, Supplier<Optional<Runnable>> putAside, Runnable keep) {
     String room = message.conversation();
     InputLine line = questions.line();
@@ -38,24 +37,19 @@ record AllMentionCheck(
           if (requests.isClosed()) {
             return;
           }
-          if (line.isAbandoned() || ui.screen().hasUnreadInput()) {
+          if (line.isAbandoned() || line.hasAsked() || ui.screen().hasUnreadInput()) {
             keep.run();
             return;
           }
           String question = "This notifies %s in %s. Send it?".formatted(whom, room);
           putAside.get().ifPresent(confirmed -> questions.confirm(line, question, confirmed));
         };
-    if (requests.isOutage()) {
-      ask.accept("everyone");
-      return;
-    }
-    lookups.add(
+    lookups.addForMessage(
         requests.send(
             new ClientRequest.Rooms(PLAIN, room, Optional.empty(), 1),
             OkPayload.Rooms.class,
             false),
         message.text(),
-        true,
         page -> {
           Optional<OkPayload.RoomInfo> info =
               page.rooms().stream().filter(OkPayload.RoomInfo::member).findFirst();

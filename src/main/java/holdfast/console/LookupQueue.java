@@ -17,6 +17,9 @@ final class LookupQueue {
   /// Like `lastLookup`, for the lines that the outbox does not hold.
   private CompletableFuture<Void> lastUnheld = Requests.DONE;
 
+  /// Like `lastLookup`, for the lines whose conversation is not known yet.
+  private CompletableFuture<Void> lastName = Requests.DONE;
+
   LookupQueue(UserInterface ui, Requests requests) {
     this.ui = ui;
     this.requests = requests;
@@ -36,20 +39,41 @@ final class LookupQueue {
       Consumer<? super T> done,
       Consumer<ChatException> failed) {
     CompletableFuture<Void> handled = new CompletableFuture<>();
-    CompletableFuture<T> inOrder = lastLookup.thenCompose(_ -> lookup);
-    lastLookup = handled;
+    lastName = handled;
     if (!isHeld) {
       lastUnheld = handled;
     }
+    if (!enqueue(lookup, handled, done, failed)) {
+      ui.info("Waiting for a server to check the name: " + ConsoleTexts.quoted(what));
+    }
+  }
+
+  /// Like [#add], for a message that the outbox holds, and whose conversation is known.
+  <T> void addForMessage(
+      CompletableFuture<T> lookup,
+      String text,
+      Consumer<? super T> done,
+      Consumer<ChatException> failed) {
+    if (!enqueue(lookup, new CompletableFuture<>(), done, failed)) {
+      ui.info("Waiting for the servers: " + ConsoleTexts.quoted(text));
+    }
+  }
+
+  /// Completes `handled` after the callback. Returns false if the user has to wait for that.
+  private <T> boolean enqueue(
+      CompletableFuture<T> lookup,
+      CompletableFuture<Void> handled,
+      Consumer<? super T> done,
+      Consumer<ChatException> failed) {
+    CompletableFuture<T> inOrder = lastLookup.thenCompose(_ -> lookup);
+    lastLookup = handled;
     Consumer<T> unlessFinished =
         found -> Optional.of(found).filter(_ -> !requests.isClosed()).ifPresent(done);
     var _ =
         requests
             .whenHandled(inOrder, unlessFinished, failed)
             .whenComplete((_, _) -> handled.complete(null));
-    if (!ui.isScript() && !requests.awaitBriefly(handled)) {
-      ui.info("Waiting for a server to check the name: " + ConsoleTexts.quoted(what));
-    }
+    return ui.isScript() || requests.awaitBriefly(handled);
   }
 
   /// Returns true on the input thread. On any other, the caller is the oldest waiting line.
@@ -69,6 +93,11 @@ final class LookupQueue {
   /// Returns true if a line that the user typed, perhaps their newest message, waits for a lookup.
   boolean isWaiting() {
     return !ui.isScript() && !lastLookup.isDone();
+  }
+
+  /// Like [#isWaiting], but only for a line whose conversation is not known yet.
+  boolean isWaitingForName() {
+    return !ui.isScript() && !lastName.isDone();
   }
 
   /// Returns true if a waiting line would be lost if the console ended now.

@@ -175,8 +175,10 @@ final class Outbox {
   /// Keeps a message whose `@all` the user has had no chance to confirm.
   private void onUnasked(Unsent message) {
     failed.add(message);
+    failedLast.add(message.conversation());
+    lastSent.onRejected();
     ui.error(
-        "Not sent to %s: %s\nIts @all needs your confirmation. /retry in that room asks for it."
+        "Not sent to %s: %s\nIts @all needs your confirmation. In that room, /retry asks for it, and /delete removes the message."
             .formatted(message.conversation(), ConsoleTexts.quoted(message.text())));
   }
 
@@ -407,7 +409,7 @@ final class Outbox {
   /// Returns the newest message in flight to `conversation`, or else one that has failed since the
   /// user last wrote there.
   Optional<Unsent> newestUnsent(String conversation) {
-    if (lookups.isWaiting()) {
+    if (lookups.isWaitingForName()) {
       throw new BadLineException("An earlier line still waits for a server. Try again later.");
     }
     Optional<Unsent> lastFailed = failedIn(conversation).stream().reduce((_, later) -> later);

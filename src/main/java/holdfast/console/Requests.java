@@ -211,10 +211,6 @@ final class Requests {
     }
   }
 
-  boolean isOutage() {
-    return connection.isOutage();
-  }
-
   /// Releases the lock briefly to wait for `lookup`, and returns true if it has succeeded. Does not
   /// wait if the client has already been disconnected for that long.
   boolean awaitBriefly(CompletableFuture<?> lookup) {

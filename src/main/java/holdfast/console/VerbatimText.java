@@ -11,13 +11,16 @@ import java.util.concurrent.TimeUnit;
 ///
 /// A text that arrives at once stays together. Input that does not end, as from `tail -f`, is
 /// returned after a pause, or after it has been held for a while. Only the length limit splits a
-/// line or a code block. A thread of its own reads the input.
+/// line, and a code block is held longer than other lines. A thread of its own reads the input.
 final class VerbatimText implements AutoCloseable {
   /// The pause in the input after which whole lines are returned.
   static final Duration PAUSE = Duration.ofSeconds(1);
 
   /// Maximum time for which whole lines are held if the input does not pause.
   static final Duration HOLD_MAX = Duration.ofSeconds(5);
+
+  /// How many times longer an open code block is held. Its fence may never be closed.
+  private static final int CODE_HOLD_FACTOR = 12;
 
   private static final String FENCE = "```";
 
@@ -64,7 +67,7 @@ final class VerbatimText implements AutoCloseable {
       wait();
     }
     lastReadNanos = System.nanoTime();
-    if (buffer.isEmpty()) {
+    if (c == '\n' && buffer.indexOf("\n") < 0) {
       heldSinceNanos = lastReadNanos;
     }
     buffer.append(c);
@@ -111,41 +114,48 @@ final class VerbatimText implements AutoCloseable {
   /// Waits until the start of the buffer is due, and returns its length, or 0 if nothing is left.
   private int awaitMessage() throws InterruptedException {
     while (!hasEnded && !isFull()) {
-      int lines = wholeLines();
+      int lines = buffer.lastIndexOf("\n") + 1;
       if (lines == 0) {
         wait();
         continue;
       }
+      int outsideCode = lineEndOutsideCode(lines);
       long now = System.nanoTime();
-      long left = Math.min(holdNanos - (now - heldSinceNanos), pauseNanos - (now - lastReadNanos));
+      long held = now - heldSinceNanos;
+      long left =
+          outsideCode > 0
+              ? Math.min(holdNanos - held, pauseNanos - (now - lastReadNanos))
+              : CODE_HOLD_FACTOR * holdNanos - held;
       if (left <= 0) {
-        return lines > charactersMax ? cut() : lines;
+        return lines > charactersMax ? cut() : outsideCode > 0 ? outsideCode : lines;
       }
       TimeUnit.NANOSECONDS.timedWait(this, left);
     }
     return buffer.length() > charactersMax ? cut() : buffer.length();
   }
 
-  /// Returns the last line end outside a code block, or 0. A mention in the second half of a split
-  /// block would notify.
-  private int wholeLines() {
-    String text = buffer.toString();
-    int end = 0;
+  /// Returns the last line end up to `limit` that is outside a code block, or 0. A mention in the
+  /// second half of a split block would notify.
+  private int lineEndOutsideCode(int limit) {
+    int found = 0;
+    int start = 0;
     boolean isCode = false;
-    for (int at = 0; at < text.length(); at++) {
-      if (text.charAt(at) == '\n' && !isCode) {
-        end = at + 1;
-      } else if (text.startsWith(FENCE, at)) {
-        isCode = !isCode;
-        at += FENCE.length() - 1;
-      }
+    for (int end = buffer.indexOf("\n") + 1;
+        end > 0 && end <= limit;
+        end = buffer.indexOf("\n", end) + 1) {
+      String line = buffer.substring(start, end).stripLeading();
+      isCode = isCode ? !line.contains(FENCE) : line.lastIndexOf(FENCE) == 0;
+      found = isCode ? found : end;
+      start = end;
     }
-    return end;
+    return found;
   }
 
-  /// Returns the last line end within the limit, or else the last border between graphemes.
+  /// Returns the last line end within the limit, outside a code block if possible. Without one,
+  /// returns the last border between graphemes.
   private int cut() {
-    int end = buffer.lastIndexOf("\n", charactersMax) + 1;
+    int outsideCode = lineEndOutsideCode(charactersMax + 1);
+    int end = outsideCode > 0 ? outsideCode : buffer.lastIndexOf("\n", charactersMax) + 1;
     if (end == 0) {
       while (Graphemes.end(buffer, end) <= charactersMax) {
         end = Graphemes.end(buffer, end);

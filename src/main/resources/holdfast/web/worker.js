@@ -179,7 +179,7 @@ async function show(address) {
   const pages = await self.clients.matchAll({ type: 'window' });
   const page = pages.find(each => new URL(each.url).pathname === '/');
   // The suffix says that the message is in the room that has this name now: see ui/message-links.js.
-  if (!page) return self.clients.openWindow(`${address}?in=now`);
+  if (!page) return self.clients.openWindow(address.includes('#') ? `${address}?in=now` : address);
   page.postMessage({ address });
   return page.focus();
 }

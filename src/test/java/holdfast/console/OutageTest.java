@@ -53,25 +53,38 @@ final class OutageTest {
 
   @Tag("slow")
   @Test
-  void mentionOfAllIsConfirmedAtOnceAndCanBeDeleted() throws Exception {
+  void mentionOfAllCanBeDeletedWhileItsRoomIsLookedUp() throws Exception {
     try (FakeCluster world = new FakeCluster()) {
       FakeServer server = world.server("1");
       world.account("alice", TestServers.PASSWORD);
-      try (RunningConsole console = new RunningConsole(server.address().port(), "alice")) {
+      try (RunningConsole console =
+          new RunningConsole(server.address().port(), "alice", RunningConsole.Mode.TERMINAL)) {
         console.type("/room #plans");
         console.await("No messages");
-        server.hasPrimary(false);
-        console.type("one");
-        console.await("No primary");
+        CompletableFuture<Void> lookup = delayRooms(server);
         console.type("@all lunch");
+        console.await("Waiting");
+        console.type("/delete");
         console.await("to confirm");
-        console.type("/yes", "/delete");
+        console.type("/yes");
         console.await("Deleted");
         console.type("two");
-        server.hasPrimary(true);
-        Awaitility.await().until(world::texts, List.of("one", "two")::equals);
+        lookup.complete(null);
+        Awaitility.await().until(world::texts, List.of("two")::equals);
       }
     }
+  }
+
+  /// Makes each ROOMS request fail, but only once the returned future is complete.
+  private static CompletableFuture<Void> delayRooms(FakeServer server) {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    server.script((peer, request) -> {
+      if (request instanceof ClientRequest.Rooms) {
+        var _ = released.thenRun(() -> peer.fail(request, ErrorCode.BAD_REQUEST));
+      }
+      return request instanceof ClientRequest.Rooms;
+    });
+    return released;
   }
 
   @Tag("slow")
@@ -80,24 +93,25 @@ final class OutageTest {
     try (FakeCluster world = new FakeCluster()) {
       FakeServer server = world.server("1");
       world.account("alice", TestServers.PASSWORD);
-      try (RunningConsole console = new RunningConsole(server.address().port(), "alice")) {
+      try (RunningConsole console =
+          new RunningConsole(server.address().port(), "alice", RunningConsole.Mode.TERMINAL)) {
         console.type("/room #plans");
         console.await("No messages");
-        CompletableFuture<Void> hasMovedOn = new CompletableFuture<>();
-        server.script((peer, request) -> {
-          if (request instanceof ClientRequest.Rooms) {
-            hasMovedOn.thenRun(() -> peer.fail(request, ErrorCode.BAD_REQUEST));
-          }
-          return request instanceof ClientRequest.Rooms;
-        });
-        console.type("@all lunch", "/server");
+        CompletableFuture<Void> lookup = delayRooms(server);
+        console.clear();
+        console.type("@all lunch", "@all dinner", "/server");
         console.await("Connected to");
-        hasMovedOn.complete(null);
-        console.await("/retry");
-        console.type("/retry");
-        console.await("to confirm");
-        console.type("/yes");
-        Awaitility.await().until(world::texts, List.of("@all lunch")::equals);
+        console.clear();
+        lookup.complete(null);
+        console.await("#plans: @all dinner");
+        for (int sent : List.of(1, 2)) {
+          console.clear();
+          console.type("/retry");
+          console.await("to confirm");
+          console.type("/yes");
+          Awaitility.await().until(() -> world.texts().size() == sent);
+        }
+        assertEquals(List.of("@all lunch", "@all dinner"), world.texts());
       }
     }
   }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 final class VerbatimTextTest {
@@ -81,7 +82,7 @@ final class VerbatimTextTest {
   @CsvSource({"payme,nt failed", "```|start|,@all|```"})
   void pauseSplitsNoLineAndNoCodeBlock(String before, String after) throws Exception {
     try (var input = new PipedWriter();
-        var text = new VerbatimText(new PipedReader(input), 100, SOON, SOON)) {
+        var text = new VerbatimText(new PipedReader(input), 100, SOON, NEVER)) {
       input.write(before.replace('|', '\n'));
       input.flush();
       var message = new FutureTask<>(text::next);
@@ -90,6 +91,25 @@ final class VerbatimTextTest {
       input.write(after.replace('|', '\n') + "\n");
       input.flush();
       assertEquals(Optional.of((before + after).replace('|', '\n')), message.get());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"bad token ```", "```\nnever closed"})
+  void strayFenceDoesNotHoldTheInputForEver(String lines) throws Exception {
+    try (var pipe = new OpenPipe(lines + "\n");
+        var text = new VerbatimText(pipe, 100, SOON, SOON)) {
+      pipe.drained.await();
+      assertEquals(Optional.of(lines), text.next());
+    }
+  }
+
+  @Test
+  void limitSplitsBeforeACodeBlockThatFitsIntoAMessage() throws Exception {
+    var report = new StringReader("heading\n```\n@all\n```\n");
+    try (var text = new VerbatimText(report, 16, NEVER, NEVER)) {
+      assertEquals(Optional.of("heading"), text.next());
+      assertEquals(Optional.of("```\n@all\n```"), text.next());
     }
   }
 

@@ -157,7 +157,8 @@ final class ReleaseDataTest {
   void restoreByRootLeavesEveryFileToTheOwnerOfTheData() throws Exception {
     assumeTrue(RootSafe.isRoot(), "not root");
     ReleaseData data = ReleaseData.unpack("1.5.0", tempDir.resolve("old"));
-    Path config = Files.writeString(tempDir.resolve("servers.properties"), "server.1=127.0.0.1:1:2\n");
+    Path config =
+        Files.writeString(tempDir.resolve("servers.properties"), "server.1=127.0.0.1:1:2\n");
     Path directory = Files.createDirectory(tempDir.resolve("data"));
     UserPrincipal owner =
         directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");

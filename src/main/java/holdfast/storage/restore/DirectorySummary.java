@@ -1,5 +1,6 @@
 package holdfast.storage.restore;
 
+import holdfast.chat.model.Registration;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
@@ -54,6 +55,19 @@ public record DirectorySummary(
           .orElseThrow();
     } catch (DiskFullException | DiskFailedException e) {
       throw unreadable(file, e);
+    }
+  }
+
+  /// Returns true if the database in `directory` is readable, and has a registration mode.
+  public static boolean hasRegistrationMode(Path directory) {
+    try (Sqlite sqlite = Sqlite.openReadOnly(directory.resolve(DataDirectory.MAIN), CACHE_KIB)) {
+      return sqlite
+          .prepare("SELECT 1 FROM preference WHERE account = 0 AND name = ?")
+          .set(1, Registration.PREFERENCE)
+          .first(row -> row.getLong(1))
+          .isPresent();
+    } catch (DiskFullException | DiskFailedException e) {
+      return false;
     }
   }
 
