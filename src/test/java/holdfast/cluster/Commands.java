@@ -7,6 +7,7 @@ import holdfast.util.Processes;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -56,8 +57,23 @@ public final class Commands {
   /// Like `ok`, but runs `jar`, which may be another version.
   public static String okWith(Path jar, ServerProcesses servers, String... arguments)
       throws IOException, InterruptedException {
-    Result result = run(start(jar, servers, arguments));
-    assertEquals(0, result.status(), String.join(" ", arguments) + "\n" + result.text());
+    return ok(start(jar, servers, arguments));
+  }
+
+  /// Like `okWith`, but pipes `input` to the command. The console saves its sessions in the
+  /// cluster's working directory.
+  public static String okWithInput(
+      Path jar, ServerProcesses servers, String input, String... arguments)
+      throws IOException, InterruptedException {
+    Path file = Files.writeString(servers.workDirectory().resolve("input"), input);
+    ProcessBuilder command = start(jar, servers, arguments).redirectInput(file.toFile());
+    command.environment().put("XDG_STATE_HOME", servers.workDirectory().toString());
+    return ok(command);
+  }
+
+  private static String ok(ProcessBuilder command) throws IOException, InterruptedException {
+    Result result = run(command);
+    assertEquals(0, result.status(), String.join(" ", command.command()) + "\n" + result.text());
     return result.text();
   }
 }

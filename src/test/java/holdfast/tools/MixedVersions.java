@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.cluster.Commands;
 import holdfast.cluster.ServerProcesses;
 import holdfast.cluster.TestJvm;
 import holdfast.cluster.Writer;
@@ -27,6 +28,7 @@ final class MixedVersions {
   private static final String THREAD = "{'conversation':'" + ROOM + "','seq':1}";
   private static final String SEEN = "{'conversation':'" + ROOM + "','seqs':[1]}";
   private static final String USER = "upgrader";
+  private static final String KEEP = "log.keep=1MiB";
   private static final String CREDENTIALS =
       "{'username':'%s','password':'%s'}".formatted(USER, Writer.PASSWORD);
 
@@ -47,7 +49,7 @@ final class MixedVersions {
       throws IOException, InterruptedException {
     MixedVersions started = new MixedVersions(servers, oldJar);
     for (int number : servers.all()) {
-      servers.configure(number, ServerProcesses.LONG_ELECTION_TIMEOUT);
+      servers.configure(number, ServerProcesses.LONG_ELECTION_TIMEOUT, KEEP);
       started.start(number);
     }
     servers.awaitPrimary();
@@ -82,6 +84,7 @@ final class MixedVersions {
     servers.configure(
         number,
         ServerProcesses.LONG_ELECTION_TIMEOUT,
+        KEEP,
         "web.address=127.0.0.1:" + webPort,
         "irc.port=" + (ircPort - number + 1));
     upgraded.add(number);
@@ -137,6 +140,42 @@ final class MixedVersions {
       assertFalse(
           servers.status(number).toString().contains("newer version"),
           () -> "server " + number + " received a command that it cannot read");
+    }
+  }
+
+  /// Sends a message with each release's console to server `number`, and reads it with the other's.
+  /// Also lists the accounts with each release's command.
+  void exerciseClients(int number) throws IOException, InterruptedException {
+    for (List<Path> jars : List.of(List.of(oldJar, TestJvm.JAR), List.of(TestJvm.JAR, oldJar))) {
+      String text = "by console " + ++messages;
+      console(jars.getFirst(), number, text, "--to=" + ROOM);
+      String history = console(jars.getLast(), number, "/history " + ROOM, "--batch");
+      assertTrue(history.contains(text), history);
+      String accounts = Commands.okWith(jars.getFirst(), servers, "user", "list");
+      assertTrue(accounts.contains(USER), accounts);
+    }
+  }
+
+  private String console(Path jar, int number, String line, String mode)
+      throws IOException, InterruptedException {
+    return Commands.okWithInput(
+        jar,
+        servers,
+        Writer.PASSWORD + "\n" + line + "\n",
+        "chat",
+        "--user=" + USER,
+        "--server=127.0.0.1:" + servers.clientPort(number),
+        mode);
+  }
+
+  /// Writes 12 MB, so that the log is compacted and a member that is down needs a snapshot.
+  void outgrowLog(int number) throws IOException {
+    try (RawClient client = RawClient.connect(servers.clientPort(number))) {
+      client.setTimeoutMs(30_000);
+      client.ok("LOGIN", CREDENTIALS);
+      for (int i = 0; i < 1_500; i++) {
+        client.ok("SEND", "{'to':'@%s','text':'%s'}".formatted(USER, "x".repeat(8_000)));
+      }
     }
   }
 

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
-/// Upgrades a cluster from an older version to the current one, server by server and under load.
-/// Then downgrades one server, and runs `RandomWrites`.
+/// Upgrades a cluster from an older version to the current one, server by server and under load,
+/// once for each `Fault`. Then downgrades one server, and runs `RandomWrites`.
 ///
 /// Arguments: the older version's jar, and the seed of the random writes. Exits with status 1 if a
 /// check fails.
@@ -26,21 +26,31 @@ public final class RollingUpgrade {
   /// The number of messages that each writer must get acknowledged at each stage.
   private static final int MESSAGES = 30;
 
-  /// Whether the primary is killed between the steps.
-  private final boolean kills;
+  private enum Fault {
+    NONE("Servers stop gracefully:"),
+    KILLS("The primary is killed between the steps:"),
+    MEMBER_DOWN("One member is down while the others are upgraded:");
 
+    private final String heading;
+
+    Fault(String heading) {
+      this.heading = heading;
+    }
+  }
+
+  private final Fault fault;
   private final ServerProcesses servers;
   private final MixedVersions versions;
   private final Writers writers;
   private final RoomFollower follower;
 
   private RollingUpgrade(
-      boolean kills,
+      Fault fault,
       ServerProcesses servers,
       MixedVersions versions,
       Writers writers,
       RoomFollower follower) {
-    this.kills = kills;
+    this.fault = fault;
     this.servers = servers;
     this.versions = versions;
     this.writers = writers;
@@ -50,8 +60,9 @@ public final class RollingUpgrade {
   public static void main(String[] arguments) throws Exception {
     Path oldJar = Path.of(arguments[0]).toAbsolutePath();
     try {
-      run(oldJar, false);
-      run(oldJar, true);
+      for (Fault fault : Fault.values()) {
+        run(oldJar, fault);
+      }
       RandomWrites.run(oldJar, Long.parseLong(arguments[1]));
     } catch (AssertionError | IllegalStateException e) {
       System.out.println("FAILED: " + e);
@@ -61,14 +72,13 @@ public final class RollingUpgrade {
     System.exit(0);
   }
 
-  private static void run(Path oldJar, boolean kills) throws Exception {
-    System.out.println(
-        kills ? "The primary is killed between the steps:" : "Servers stop gracefully:");
+  private static void run(Path oldJar, Fault fault) throws Exception {
+    System.out.println(fault.heading);
     try (ServerProcesses servers = ServerProcesses.create(SERVERS)) {
       MixedVersions versions = MixedVersions.start(servers, oldJar);
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts());
           RoomFollower follower = RoomFollower.start(ROOM, servers.clientPorts())) {
-        new RollingUpgrade(kills, servers, versions, writers, follower).run();
+        new RollingUpgrade(fault, servers, versions, writers, follower).run();
       }
       servers.passed();
     }
@@ -79,8 +89,12 @@ public final class RollingUpgrade {
     writers.replyAndMention();
     writers.awaitMore(MESSAGES);
     List<Integer> order = order();
+    if (fault == Fault.MEMBER_DOWN) {
+      upgradeAllBut(order.getLast(), rules);
+      order = List.of(order.getLast());
+    }
     for (int number : order) {
-      if (kills) {
+      if (fault == Fault.KILLS) {
         killPrimary();
       }
       rules.checkOld(servers.all());
@@ -93,6 +107,7 @@ public final class RollingUpgrade {
       }
       follower.addWeb(servers.clientPort(number), versions.web(number));
       versions.exercise();
+      versions.exerciseClients(number);
       writers.awaitMore(MESSAGES);
       System.out.println("  server " + number + " runs the current version");
       checkDatabases();
@@ -108,6 +123,30 @@ public final class RollingUpgrade {
     System.out.printf(
         "  %d acknowledged messages are on each server exactly once; longest gap %d ms%n",
         writers.acknowledged(), writers.longestGapMs());
+  }
+
+  /// Kills server `absent` and upgrades the others, which must keep the old rules. Then restarts it
+  /// with the older version, when it needs a snapshot from the current one.
+  private void upgradeAllBut(int absent, ChangedRules rules)
+      throws IOException, InterruptedException {
+    List<Integer> others = servers.allBut(absent);
+    servers.kill(absent);
+    for (int number : others) {
+      versions.upgrade(number);
+      servers.awaitPrimary(others);
+      writers.awaitMore(MESSAGES);
+      rules.checkOld(others);
+    }
+    versions.outgrowLog(servers.awaitPrimary(others));
+    versions.start(absent);
+    ServerProcesses.await(
+        "a snapshot at server " + absent,
+        () -> servers.logText(absent).contains("installed the snapshot"));
+    servers.awaitPrimary();
+    versions.exercise();
+    versions.exerciseClients(absent);
+    System.out.println("  server " + absent + " has caught up with the older version");
+    checkDatabases();
   }
 
   private void checkDatabases() throws IOException, InterruptedException {
