@@ -10,4 +10,10 @@ public final class AllMentions {
     return Mentions.mayBeIn(text)
         && Mentions.namesInProse(text).stream().anyMatch(NameSyntax::mentionsAll);
   }
+
+  /// Returns the last line end up to `limit` that is outside a code block, or 0. If a block were
+  /// split, a mention in its second half would notify.
+  public static int lineEndOutsideCode(String text, int limit) {
+    return Mentions.lineEndInProse(text, limit);
+  }
 }

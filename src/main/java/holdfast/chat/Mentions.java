@@ -3,6 +3,7 @@ package holdfast.chat;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /// Finds mentions of the form `@name` in a text. An `@` after an ASCII letter or digit does not
@@ -47,6 +48,17 @@ public final class Mentions {
   /// Returns the candidate usernames in `text`, ignoring code and links. See [#namesIn].
   public static Set<String> namesInProse(String text) {
     return names(NOT_PROSE.matcher(text).replaceAll(" "), PROSE_NAMES_MAX);
+  }
+
+  /// Returns the last line end up to `limit` that is outside code, or 0.
+  public static int lineEndInProse(String text, int limit) {
+    int end = text.lastIndexOf('\n', limit - 1) + 1;
+    for (MatchResult code : NOT_PROSE.matcher(text).results().toList().reversed()) {
+      if (code.start() < end && end <= code.end()) {
+        end = text.lastIndexOf('\n', code.start() - 1) + 1;
+      }
+    }
+    return end;
   }
 
   /// Returns the candidate usernames in `text`, in lower case. A trailing dot or dash could be

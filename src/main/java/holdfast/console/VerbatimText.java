@@ -1,5 +1,6 @@
 package holdfast.console;
 
+import holdfast.api.AllMentions;
 import java.io.IOException;
 import java.io.Reader;
 import java.time.Duration;
@@ -21,8 +22,6 @@ final class VerbatimText implements AutoCloseable {
 
   /// How many times longer an open code block is held. Its fence may never be closed.
   private static final int CODE_HOLD_FACTOR = 12;
-
-  private static final String FENCE = "```";
 
   private final int charactersMax;
   private final long pauseNanos;
@@ -76,9 +75,9 @@ final class VerbatimText implements AutoCloseable {
     }
   }
 
-  /// The buffer reaches beyond the limit, so that a cut can see the next character.
+  /// The buffer reaches beyond the limit, so that a cut can see the end of a code block.
   private boolean isFull() {
-    return buffer.length() >= charactersMax + 2;
+    return buffer.length() >= 2 * charactersMax;
   }
 
   /// Stops waiting for more input: [#next] returns what has been read.
@@ -119,42 +118,25 @@ final class VerbatimText implements AutoCloseable {
         wait();
         continue;
       }
-      int outsideCode = lineEndOutsideCode(lines);
       long now = System.nanoTime();
       long held = now - heldSinceNanos;
-      long left =
-          outsideCode > 0
-              ? Math.min(holdNanos - held, pauseNanos - (now - lastReadNanos))
-              : CODE_HOLD_FACTOR * holdNanos - held;
+      long left = Math.min(holdNanos - held, pauseNanos - (now - lastReadNanos));
       if (left <= 0) {
-        return lines > charactersMax ? cut() : outsideCode > 0 ? outsideCode : lines;
+        int outsideCode = AllMentions.lineEndOutsideCode(buffer.toString(), lines);
+        left = CODE_HOLD_FACTOR * holdNanos - held;
+        if (outsideCode > 0 || left <= 0) {
+          return lines > charactersMax ? cut() : outsideCode > 0 ? outsideCode : lines;
+        }
       }
       TimeUnit.NANOSECONDS.timedWait(this, left);
     }
     return buffer.length() > charactersMax ? cut() : buffer.length();
   }
 
-  /// Returns the last line end up to `limit` that is outside a code block, or 0. A mention in the
-  /// second half of a split block would notify.
-  private int lineEndOutsideCode(int limit) {
-    int found = 0;
-    int start = 0;
-    boolean isCode = false;
-    for (int end = buffer.indexOf("\n") + 1;
-        end > 0 && end <= limit;
-        end = buffer.indexOf("\n", end) + 1) {
-      String line = buffer.substring(start, end).stripLeading();
-      isCode = isCode ? !line.contains(FENCE) : line.lastIndexOf(FENCE) == 0;
-      found = isCode ? found : end;
-      start = end;
-    }
-    return found;
-  }
-
   /// Returns the last line end within the limit, outside a code block if possible. Without one,
   /// returns the last border between graphemes.
   private int cut() {
-    int outsideCode = lineEndOutsideCode(charactersMax + 1);
+    int outsideCode = AllMentions.lineEndOutsideCode(buffer.toString(), charactersMax + 1);
     int end = outsideCode > 0 ? outsideCode : buffer.lastIndexOf("\n", charactersMax) + 1;
     if (end == 0) {
       while (Graphemes.end(buffer, end) <= charactersMax) {

@@ -3,16 +3,21 @@ package holdfast.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import holdfast.api.AllMentions;
 import java.io.PipedReader;
 import java.io.PipedWriter;
 import java.io.Reader;
 import java.io.StringReader;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,7 +84,7 @@ final class VerbatimTextTest {
 
   /// `grep` writes to a pipe in blocks, which end anywhere in a line.
   @ParameterizedTest
-  @CsvSource({"payme,nt failed", "```|start|,@all|```"})
+  @CsvSource({"payme,nt failed", "```|start|,@all|```", "````|```|```|,@all|````"})
   void pauseSplitsNoLineAndNoCodeBlock(String before, String after) throws Exception {
     try (var input = new PipedWriter();
         var text = new VerbatimText(new PipedReader(input), 100, SOON, NEVER)) {
@@ -95,8 +100,8 @@ final class VerbatimTextTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"bad token ```", "```\nnever closed"})
-  void strayFenceDoesNotHoldTheInputForEver(String lines) throws Exception {
+  @ValueSource(strings = {"bad token ```", "```\nnever closed", "Failed: ```\n@all\n```"})
+  void fenceNeitherHoldsTheInputForEverNorSplitsIt(String lines) throws Exception {
     try (var pipe = new OpenPipe(lines + "\n");
         var text = new VerbatimText(pipe, 100, SOON, SOON)) {
       pipe.drained.await();
@@ -110,6 +115,26 @@ final class VerbatimTextTest {
     try (var text = new VerbatimText(report, 16, NEVER, NEVER)) {
       assertEquals(Optional.of("heading"), text.next());
       assertEquals(Optional.of("```\n@all\n```"), text.next());
+    }
+  }
+
+  @Test
+  void limitTurnsNoQuotedMentionIntoARealOne() throws Exception {
+    List<String> pieces =
+        List.of("plain", "`@all`", "```\n@all\n```", "see ```\n@all\n```", "````\n```\n@all\n````");
+    var random = new Random(1);
+    for (int round = 0; round < 200; round++) {
+      String report =
+          random.ints(8, 0, pieces.size()).mapToObj(pieces::get).collect(Collectors.joining("\n"));
+      List<String> messages = new ArrayList<>();
+      int limit = 20 + random.nextInt(60);
+      try (var text = new VerbatimText(new StringReader(report), limit, NEVER, NEVER)) {
+        for (var next = text.next(); next.isPresent(); next = text.next()) {
+          messages.add(next.get());
+        }
+      }
+      assertEquals(report, String.join("\n", messages));
+      assertEquals(List.of(), messages.stream().filter(AllMentions::isIn).toList(), report);
     }
   }
 
