@@ -41,7 +41,9 @@ record AllMentionCheck(
             keep.run();
             return;
           }
-          String question = "This notifies %s in %s. Send it?".formatted(whom, room);
+          boolean isJustTyped = line.text().endsWith(message.text());
+          String quote = isJustTyped ? "" : "\n  " + ConsoleTexts.quoted(message.text());
+          String question = "This notifies %s in %s. Send it?%s".formatted(whom, room, quote);
           putAside.get().ifPresent(confirmed -> questions.confirm(line, question, confirmed));
         };
     lookups.addForMessage(

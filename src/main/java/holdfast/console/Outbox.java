@@ -107,7 +107,8 @@ final class Outbox {
       lastSent.onEntered();
       lastSent.onAddressed(to);
       release(
-          hold(new Unsent(to, message.text(), replyTo, message.time(), "", "", Kind.UNCHECKED)));
+          hold(new Unsent(to, message.text(), replyTo, message.time(), "", "", Kind.UNCHECKED)),
+          false);
     } else {
       requests.reportWaiting(ConsoleTexts.quoted(message.text()));
       post(message);
@@ -153,7 +154,9 @@ final class Outbox {
   }
 
   /// Sends a held message, unless it was withdrawn, or the user does not confirm its `@all`.
-  void release(Unsent held) {
+  ///
+  /// @param isRetry whether the message has failed before. It is then kept until the user confirms
+  void release(Unsent held, boolean isRetry) {
     Runnable send =
         () ->
             Optional.ofNullable(sending.get(held.requestId()))
@@ -165,17 +168,38 @@ final class Outbox {
           send,
           () ->
               Optional.ofNullable(sending.remove(held.requestId()))
-                  .map(aside -> () -> post(aside.checked())),
+                  .map(aside -> putAside(aside, isRetry)),
           () -> Optional.ofNullable(sending.remove(held.requestId())).ifPresent(this::onUnasked));
     } else {
       send.run();
     }
   }
 
-  /// Keeps a message whose `@all` the user has had no chance to confirm.
-  private void onUnasked(Unsent message) {
+  /// Returns what to do if the user confirms `message`.
+  private Runnable putAside(Unsent message, boolean isRetry) {
+    if (!isRetry) {
+      return () -> post(message.checked());
+    }
+    keep(message);
+    return () -> {
+      failed.remove(message);
+      post(message.checked());
+      if (!failedIn(message.conversation()).isEmpty()) {
+        // A `/delete` may be meant for another kept message, so it has to ask.
+        failedLast.add(message.conversation());
+        lastSent.onLineFailed();
+      }
+    };
+  }
+
+  private void keep(Unsent message) {
     failed.add(message);
     failedLast.add(message.conversation());
+  }
+
+  /// Keeps a message whose `@all` the user has had no chance to confirm.
+  private void onUnasked(Unsent message) {
+    keep(message);
     lastSent.onRejected();
     ui.error(
         "Not sent to %s: %s\nIts @all needs your confirmation. In that room, /retry asks for it, and /delete removes the message."
@@ -369,8 +393,7 @@ final class Outbox {
         why instanceof ChatException.Rejected rejected && rejected.code() == ErrorCode.FORGOTTEN;
     boolean unknown = why.outcomeUnknown() && !forgotten;
     String to = message.conversation();
-    failed.add(unknown ? message : message.withRequestId("", ""));
-    failedLast.add(to);
+    keep(unknown ? message : message.withRequestId("", ""));
     boolean kept = to.equals(conversations.current()) || !forgetIfEmpty(to);
     if (!unknown) {
       lastSent.onRejected();

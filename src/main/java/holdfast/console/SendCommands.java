@@ -107,15 +107,15 @@ record SendCommands(
 
   /// Sends a line of the form `NAME TEXT`, after passing the recipient to `first`.
   private void sendTo(String to, String line, Consumer<String> first) {
-    release(outbox.hold(to, Words.of(line).rest()), line, first);
+    release(outbox.hold(to, Words.of(line).rest()), false, line, first);
   }
 
-  private void release(Unsent held, String line, Consumer<String> first) {
+  private void release(Unsent held, boolean isRetry, String line, Consumer<String> first) {
     lastSent.onEntered();
     Runnable send =
         () -> {
           first.accept(held.conversation());
-          outbox.release(held);
+          outbox.release(held, isRetry);
         };
     try {
       nameLookups.unlessAmbiguous(line, ui.isScript(), send, () -> outbox.drop(held));
@@ -134,7 +134,7 @@ record SendCommands(
     // A check releases the lock, and the messages must be saved meanwhile.
     for (Unsent message : again.stream().map(outbox::hold).toList()) {
       if (message.kind() == Unsent.Kind.UNCHECKED) {
-        release(message, message.conversation() + " " + message.text(), _ -> {});
+        release(message, true, message.conversation() + " " + message.text(), _ -> {});
       } else {
         outbox.post(message);
       }

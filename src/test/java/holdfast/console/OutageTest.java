@@ -104,12 +104,24 @@ final class OutageTest {
         console.clear();
         lookup.complete(null);
         console.await("#plans: @all dinner");
+        console.type("/retry");
+        console.await("to confirm");
+        console.type("/server");
+        console.await("Not done");
         for (int sent : List.of(1, 2)) {
           console.clear();
           console.type("/retry");
           console.await("to confirm");
           console.type("/yes");
           Awaitility.await().until(() -> world.texts().size() == sent);
+          console.clear();
+          if (sent == 1) {
+            // The hint has offered /delete for the other message, so it must ask first.
+            console.type("/delete");
+            console.await("to confirm");
+            console.type("no");
+            console.await("Not done");
+          }
         }
         assertEquals(List.of("@all lunch", "@all dinner"), world.texts());
       }
