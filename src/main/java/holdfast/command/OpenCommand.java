@@ -79,7 +79,7 @@ final class OpenCommand extends ConfiguredCommand {
     boolean wasDown = false;
     if (!webAddress.isEmpty() && mayAdmitEveryone(config, here.getFirst())) {
       wasDown = ClusterStatus.queryCluster(config).primary().isEmpty();
-      int status = wasDown ? run("up") : 0;
+      int status = isMoving ? restart(config, here, false) : wasDown ? run("up") : 0;
       if (status != 0) {
         printLine("The web port stays closed. Once the cluster has a primary, run `open` again.");
         return status;

@@ -158,6 +158,31 @@ final class OpenIT {
     assertMentions(holdfast("open"), "/#/join/");
   }
 
+  @Test
+  void chosenModeStays() throws Exception {
+    Files.writeString(
+        directory.resolve("servers.properties"),
+        "server.1=%s:8091:8081\ncluster.secret=0123456789abcdef0123\n".formatted(ADDRESS));
+    holdfast("up");
+    holdfast("user", "add", "anna");
+    holdfast("registration", "open");
+
+    assertFalse(holdfast("open").contains("/#/join/"));
+  }
+
+  @Test
+  void runningTrialMovesToTheNetwork() throws Exception {
+    String config =
+        "server.1=%1$s:8091:8081\nserver.2=%1$s:8092:8082\ncluster.secret=0123456789abcdef0123\n";
+    Path file =
+        Files.writeString(directory.resolve("servers.properties"), config.formatted("127.0.0.1"));
+    holdfast("up");
+    holdfast("user", "add", "anna");
+    Files.writeString(file, config.formatted(ADDRESS) + "web.address=0.0.0.0\n");
+
+    assertMentions(holdfast("open"), "https://" + ADDRESS + ":8190/#/join/");
+  }
+
   /// Adds a webhook, and runs its `curl` line on the phone.
   private static void postWithTheShownCommand(ChatPage anna) throws Exception {
     anna.page()
