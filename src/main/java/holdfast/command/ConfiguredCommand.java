@@ -30,8 +30,7 @@ abstract class ConfiguredCommand implements Callable<Integer> {
   protected final ParameterException missingSubcommand() {
     return new ParameterException(
         spec.commandLine(),
-        "no operation was given; expected one of: "
-            + String.join(", ", spec.subcommands().keySet()));
+        "no operation was given" + HoldfastCommand.expectedOperations(spec.commandLine()));
   }
 
   /// Prints a line, expanding commands in backquotes so that they can be pasted into a shell.

@@ -249,6 +249,11 @@ public final class HoldfastCommand implements Runnable {
     return SUBCOMMANDS;
   }
 
+  /// Returns the end of a usage error that lists the operations of `command`.
+  static String expectedOperations(CommandLine command) {
+    return "; expected one of: " + String.join(", ", command.getSubcommands().keySet());
+  }
+
   /// Creates the parser of a subcommand. If that does not add its operations itself, adds the one
   /// that `arguments` name, or else all of them: scanning those of `user` takes a tenth of a
   /// second.
@@ -309,7 +314,7 @@ public final class HoldfastCommand implements Runnable {
               && !command.getSubcommands().isEmpty()
               && !unmatched.isUnknownOption();
       if (wantsOperation) {
-        problem += "; expected one of: " + String.join(", ", command.getSubcommands().keySet());
+        problem += expectedOperations(command);
       } else {
         suggestions = unmatched.getSuggestions();
       }
