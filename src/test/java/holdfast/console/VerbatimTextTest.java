@@ -84,7 +84,12 @@ final class VerbatimTextTest {
 
   /// `grep` writes to a pipe in blocks, which end anywhere in a line.
   @ParameterizedTest
-  @CsvSource({"payme,nt failed", "```|start|,@all|```", "````|```|```|,@all|````"})
+  @CsvSource({
+    "payme,nt failed",
+    "```|start|,@all|```",
+    "````|```|```|,@all|````",
+    "see ```|,@all|```"
+  })
   void pauseSplitsNoLineAndNoCodeBlock(String before, String after) throws Exception {
     try (var input = new PipedWriter();
         var text = new VerbatimText(new PipedReader(input), 100, SOON, NEVER)) {
