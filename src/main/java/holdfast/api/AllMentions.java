@@ -16,4 +16,9 @@ public final class AllMentions {
   public static int lineEndOutsideCode(String text, int limit) {
     return Mentions.lineEndInProse(text, limit);
   }
+
+  /// Like [#lineEndOutsideCode], for the start of a text whose rest may close any open fence.
+  public static int lineEndOutsideOpenCode(String start, int limit) {
+    return lineEndOutsideCode(start + Mentions.CLOSING_FENCES, limit);
+  }
 }

@@ -35,6 +35,9 @@ public final class Mentions {
           """,
           Pattern.COMMENTS);
 
+  /// A closing fence of each length that can open a code block.
+  public static final String CLOSING_FENCES = "\n``` ```` ````` `````` ``````` ````````";
+
   /// The maximum length of a name, in characters.
   private static final int LENGTH_MAX = 32;
 

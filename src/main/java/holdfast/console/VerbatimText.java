@@ -122,8 +122,7 @@ final class VerbatimText implements AutoCloseable {
       long held = now - heldSinceNanos;
       long left = Math.min(holdNanos - held, pauseNanos - (now - lastReadNanos));
       if (left <= 0) {
-        // The rest of the input may close any fence that is still open.
-        int outsideCode = AllMentions.lineEndOutsideCode(buffer + "\n```", lines);
+        int outsideCode = AllMentions.lineEndOutsideOpenCode(buffer.toString(), lines);
         left = CODE_HOLD_FACTOR * holdNanos - held;
         if (outsideCode > 0 || left <= 0) {
           return lines > charactersMax ? cut() : outsideCode > 0 ? outsideCode : lines;

@@ -88,7 +88,9 @@ final class VerbatimTextTest {
     "payme,nt failed",
     "```|start|,@all|```",
     "````|```|```|,@all|````",
-    "see ```|,@all|```"
+    "see ```|,@all|```",
+    "see ````|,@all|````",
+    "'    ````````|```|',@all|````````"
   })
   void pauseSplitsNoLineAndNoCodeBlock(String before, String after) throws Exception {
     try (var input = new PipedWriter();
