@@ -61,6 +61,7 @@ abstract class Invariants {
   private final Map<LogPosition, Context> entries = new HashMap<>();
   private final Map<LogPosition, String> digests = new HashMap<>();
   private final Map<String, Request> requests = new LinkedHashMap<>();
+  private final Map<String, Set<Outcome>> answers = new HashMap<>();
   private final Set<String> givenUp = new HashSet<>();
 
   /// The first cluster that any server belonged to. Clients must never be able to reach another
@@ -438,6 +439,7 @@ abstract class Invariants {
         stored.computeIfAbsent(request.name(), _ -> new HashSet<>()).add(sent.id());
         sentById.put(sent.id(), sent);
       }
+      answers.computeIfAbsent(request.name(), _ -> new HashSet<>()).add(applied.outcome());
       firstApplied(request, entry, applied);
     }
     if (world.trace().on()) {
@@ -498,7 +500,7 @@ abstract class Invariants {
   final void acknowledged(Request request, Outcome outcome) {
     world.trace().line(world.scheduler().now(), "client has %s: %s", request.name(), outcome);
     ViolationException.unless(
-        wasApplied(request, outcome),
+        answers(request.name()).contains(outcome),
         "%s is acknowledged as %s, but was not applied with that outcome",
         request.name(),
         outcome);
@@ -506,10 +508,14 @@ abstract class Invariants {
     onOutcome(request, outcome);
   }
 
-  protected abstract boolean wasApplied(Request request, Outcome outcome);
+  /// Returns every outcome with which a request or a duplicate of it was applied.
+  protected final Set<Outcome> answers(String name) {
+    return answers.getOrDefault(name, Set.of());
+  }
 
-  /// Returns whether the request was ever applied.
-  protected abstract boolean wasApplied(Request request);
+  private boolean wasApplied(Request request) {
+    return answers.containsKey(request.name());
+  }
 
   /// Called when a client has received this outcome.
   protected abstract void onOutcome(Request request, Outcome outcome);

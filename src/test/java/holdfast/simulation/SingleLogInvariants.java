@@ -314,16 +314,6 @@ final class SingleLogInvariants extends Invariants {
   // ---- the clients
 
   @Override
-  protected boolean wasApplied(Request request, Outcome outcome) {
-    return outcomes.getOrDefault(request.name(), List.of()).contains(outcome);
-  }
-
-  @Override
-  protected boolean wasApplied(Request request) {
-    return outcomes.containsKey(request.name());
-  }
-
-  @Override
   protected void onOutcome(Request request, Outcome outcome) {
     readFloor = Math.max(readFloor, outcome.id());
   }

@@ -52,7 +52,6 @@ final class TimelineInvariants extends Invariants {
   private final TreeMap<Long, LogPosition> committedBy = new TreeMap<>();
 
   private final Map<LogPosition, FirstResult> results = new HashMap<>();
-  private final Map<String, Set<Outcome>> outcomes = new HashMap<>();
 
   /// The timelines in which each write was committed.
   private final Map<String, Set<Timeline>> writes = new LinkedHashMap<>();
@@ -329,21 +328,9 @@ final class TimelineInvariants extends Invariants {
   }
 
   @Override
-  protected void firstApplied(Request request, LogEntry entry, ApplyResult applied) {
-    outcomes.computeIfAbsent(request.name(), _ -> new HashSet<>()).add(applied.outcome());
-  }
+  protected void firstApplied(Request request, LogEntry entry, ApplyResult applied) {}
 
   // ---- the clients
-
-  @Override
-  protected boolean wasApplied(Request request, Outcome outcome) {
-    return outcomes.getOrDefault(request.name(), Set.of()).contains(outcome);
-  }
-
-  @Override
-  protected boolean wasApplied(Request request) {
-    return outcomes.containsKey(request.name());
-  }
 
   @Override
   protected void onOutcome(Request request, Outcome outcome) {}
@@ -385,8 +372,8 @@ final class TimelineInvariants extends Invariants {
       // moving to another timeline also applies entries that no server had applied, and may find
       // that a room's name is taken.
       boolean rejected =
-          outcomes.containsKey(name)
-              ? outcomes.get(name).stream().allMatch(Outcome.Rejected.class::isInstance)
+          !answers(name).isEmpty()
+              ? answers(name).stream().allMatch(Outcome.Rejected.class::isInstance)
               : world.plan().files() && request(name).at().apply(0) instanceof Command.CreateRoom;
       int times = effects.getOrDefault(name, 0);
       ViolationException.unless(
@@ -404,7 +391,7 @@ final class TimelineInvariants extends Invariants {
   /// are rescued.
   private boolean isCompacted(String name) {
     return !world.plan().keepsWholeLog()
-        && outcomes.getOrDefault(name, Set.of()).stream().noneMatch(Outcome.Sent.class::isInstance);
+        && answers(name).stream().noneMatch(Outcome.Sent.class::isInstance);
   }
 
   /// Returns how often each write took effect in the final history.
