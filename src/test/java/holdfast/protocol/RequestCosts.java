@@ -10,6 +10,7 @@ import holdfast.protocol.CostScenarios.Scenario;
 import holdfast.protocol.CostScenarios.Step;
 import holdfast.wire.ClientCodec;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
@@ -64,7 +65,7 @@ public final class RequestCosts {
   private enum Group {
     REPLICA("replica"),
     VIRTUAL("ForkJoinPool-\\d+-worker-\\d+"),
-    POOLS("reader-.*|password-.*|file-.*|webhook-.*|qr-codes|web-.*");
+    POOLS("reader-\\d+|password-.*|file-.*|webhook-.*|qr-codes|web-.*");
 
     private final String names;
 
@@ -290,7 +291,7 @@ public final class RequestCosts {
   }
 
   /// Waits until the server's threads have stopped working. Returns their CPU times in ns, by id.
-  private Map<Long, Long> awaitIdle() {
+  private Map<Long, Long> awaitIdle() throws InterruptedIOException {
     Map<Long, Long> last = Map.of();
     while (true) {
       Map<Long, Long> times = new HashMap<>();
@@ -305,6 +306,9 @@ public final class RequestCosts {
       }
       if (!isRunning && times.equals(last)) {
         return times;
+      }
+      if (Thread.interrupted()) {
+        throw new InterruptedIOException("the server's threads are not idle");
       }
       last = times;
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
