@@ -89,6 +89,7 @@ final class ConnectionChurnTest {
   private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(60);
   private static final Pattern RESPONSE =
       Pattern.compile("^\\{\"type\":\"(OK|ERROR)\",\"id\":(\\d+)");
+  private static final Pattern VIRTUAL_THREAD = Pattern.compile("#\\d+ \"(?!.*Poller).*\" virtual");
   private static final Pattern LABEL = Pattern.compile("^@(?:\\S*;)?label=(\\d+)");
 
   /// Every request type. QUIT is left out, because it is one of the ways to end a connection.
@@ -170,7 +171,7 @@ final class ConnectionChurnTest {
   void everyRequestGetsOneResponseAndClosedConnectionsLeaveNothingBehind(int seed)
       throws Exception {
     start();
-    long threadsBefore = virtualThreads();
+    int threadsBefore = virtualThreads().size();
     Random random = new Random(seed);
     for (int round = 0; round < ROUNDS; round++) {
       round("r" + round, random, /* hasCrash= */ round == ROUNDS / 2);
@@ -187,7 +188,7 @@ final class ConnectionChurnTest {
     }
     await("virtual threads exit, seed " + seed)
         .atMost(SETTLE_TIMEOUT)
-        .until(this::virtualThreads, count -> count <= threadsBefore);
+        .until(this::virtualThreads, stacks -> stacks.size() <= threadsBefore);
   }
 
   private void start() throws Exception {
@@ -633,13 +634,14 @@ final class ConnectionChurnTest {
         "%d acknowledged messages of %d clients%n", acknowledged.size(), lastByClient.size());
   }
 
-  private long virtualThreads() throws IOException {
+  /// Returns the stack of each virtual thread, so that a failure shows which one is left.
+  private List<String> virtualThreads() throws IOException {
     Path dump = directory.resolve("threads.txt");
     Files.deleteIfExists(dump);
     ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
         .dumpThreads(dump.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.TEXT_PLAIN);
-    return Files.readAllLines(dump).stream()
-        .filter(line -> line.matches("#\\d+ \".*\" virtual.*") && !line.contains("Poller"))
-        .count();
+    return Stream.of(Files.readString(dump).split("\n\n"))
+        .filter(stack -> VIRTUAL_THREAD.matcher(stack).lookingAt())
+        .toList();
   }
 }
