@@ -170,6 +170,8 @@ final class ClientLoop {
     try {
       thread.join();
     } catch (InterruptedException e) {
+      // The interrupt may have discarded the event.
+      thread.interrupt();
       Thread.currentThread().interrupt();
     }
   }

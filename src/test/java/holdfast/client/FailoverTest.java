@@ -489,6 +489,18 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
+  void interruptedThreadCanClose() {
+    ChatClient client = alice(LONG_TIMEOUTS);
+    first.script(SWALLOW_WRITES);
+    CompletableFuture<OkPayload.Sent> reply = client.send("#team", "late");
+    first.next(ClientRequest.Send.class);
+    Thread.currentThread().interrupt();
+    client.close();
+    assertTrue(Thread.interrupted());
+    assertTrue(failure(reply).getMessage().contains("the client is closed"));
+  }
+
+  @Test
   void addressesAreLearnedFromClusterEvents() {
     ChatClient client = alice(LONG_TIMEOUTS);
     FakeServer third = cluster.server("3");
